@@ -260,6 +260,7 @@ tiers:
   tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
   tests/scenarios/test_one_primary.py: {"*": ci, test_a_hiccup_*: quick, test_a_stale_primary_*: quick, test_a_promoted_replica_gets_*: quick}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
+  tests/scenarios/test_stale_primary.py: {"*": all, test_the_crash_recovery_*: ci, "test_a_promotion_is_*-cut_power]": ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
   tests/scenarios/test_pools.py:
     test_a_case_that_revealed_a_fault: ci
