@@ -339,6 +339,8 @@ def test_a_promoted_replica_does_not_wait_for_the_timeout_of_a_primary_that_hang
     with start(is_floating=False, service=service) as databases:
         databases.responses, databases.durations[1] = {1: SILENT, 2: PRIMARY}, 5
         assert databases.measure_until(2) < seconds
+        (table,) = databases.site.find_receiver().kernel.destinations.values()
+        assert [server.address for server in table.values()] == [R2]  # so the open connections are reset
         for _second in range(12):  # the former primary still has a retry, but is no second primary
             databases.site.run(1)
             assert databases.list_severities() == set()

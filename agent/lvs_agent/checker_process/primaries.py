@@ -152,7 +152,7 @@ class Primaries:
         for name, before in list(self.elections.items()):
             self.elect(services[name])
             after = self.elections[name]
-            if (after.primary, after.rivals, after.equals) != (before.primary, before.rivals, before.equals):
+            if (after.primary, after.evicted, after.equals) != (before.primary, before.evicted, before.equals):
                 changed.append(name)
         self._review_by(now + INTERVAL)
         if changed:

@@ -192,7 +192,7 @@ class TableWriter:
         stalled = self._stalls.list_stalled(service)
         election = self._primaries.elections.get(service.name, Election())
         return service, Circumstances(
-            rivals=election.rivals,
+            rivals=election.evicted,
             equals=election.equals,
             left_dns=idle,
             removed=removed,

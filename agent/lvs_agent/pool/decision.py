@@ -72,7 +72,7 @@ class Circumstances(NamedTuple):
     """The service has sticky clients, and they stay with a server of weight 0."""
     rivals: Collection[str] = ()
     equals: Collection[str] = ()
-    """Both as in primary.py."""
+    """The `evicted` and the `equals` of primary.py."""
 
 
 class _Case(NamedTuple):

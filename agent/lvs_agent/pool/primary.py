@@ -79,6 +79,8 @@ class Election(NamedTuple):
     rivals: the others that have claimed the role beside it for RIVALRY_TIME.
     equals: the claimants that may serve beside it. partners: those that would be rivals, but form a pair with it.
     is_pair: the result of `judge_pair`. passed_at: when a primary has last passed.
+    deposed: claimants that have not passed since the election, as a former primary that hangs and has a retry left.
+    They lose their connections as rivals do, but raise no alarm.
     """
 
     primary: str = ""
@@ -89,6 +91,12 @@ class Election(NamedTuple):
     partners: frozenset[str] = frozenset()
     is_pair: bool | None = None
     passed_at: float = -math.inf
+    deposed: frozenset[str] = frozenset()
+
+    @property
+    def evicted(self) -> frozenset[str]:
+        """The claimants that may keep no connections."""
+        return self.rivals | self.deposed
 
     @property
     def has_writable_primary(self) -> bool:
@@ -134,8 +142,9 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
     equals = frozenset(name for name, one in others.items() if one.is_equal)
     writable = [name for name in others if name not in equals and not histories[name].is_read_only]
     since = before.since if primary == before.primary else now
-    # A former primary that hangs keeps its role until its retries are over. It is no rival unless it passes again.
     passing = [name for name in writable if histories[name].passed_at >= since]
+    failing = (name for name in writable if others[name].is_hanging or others[name].is_retrying)
+    deposed = frozenset(failing).difference(passing)
     lasting = [name for name in passing if primary and _has_lasted(histories[name], histories[primary])]
 
     is_pair = before.is_pair
@@ -147,7 +156,8 @@ def elect(before: Election, sightings: Mapping[str, Sighting], timeout: float, n
                 histories[name] = histories[name]._replace(was_standby=False)
     partners = frozenset(lasting if is_pair else ())
     passed_at = histories[primary].passed_at if primary else before.passed_at
-    return Election(primary, since, frozenset(lasting) - partners, equals, histories, partners, is_pair, passed_at)
+    rivals = frozenset(lasting) - partners
+    return Election(primary, since, rivals, equals, histories, partners, is_pair, passed_at, deposed)
 
 
 def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: float) -> list[str]:
