@@ -21,6 +21,9 @@ security_fixes:
     or a mapping in a variable that takes a number. Messages and diffs also mask the password of a URL.
 bugfixes:
   - >-
+    plays and modules missed services of a large IPVS table if another network namespace of the director used IPVS too, as
+    containers can. The verdict then reported that these had no server.
+  - >-
     playbooks - a variable of yours such as ``change_stage`` or ``health_ports`` no longer disturbs a play. With ``-e
     change_stage=production``, ``site`` changed nothing and reported success.
   - >-

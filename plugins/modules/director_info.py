@@ -131,7 +131,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import r
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.output import readable
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ServiceError, ask_agent
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table, ipvs_table_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.linux_io import HostError, has_systemd
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import read_record
 from ansible_collections.lvs.cluster.plugins.module_utils.host.real_server import owners
@@ -192,7 +192,7 @@ def main() -> None:
                 "real_server_of": owners(read_record(module)),
                 "servers": {
                     str(key): sorted(servers)
-                    for key, servers in ipvs_table.servers_up(snapshot_io.read_text(snapshot_io.IP_VS)).items()
+                    for key, servers in ipvs_table.servers_up(ipvs_table_io.read_table_text()).items()
                 },
                 "connections": {name: list(each) for name, each in snapshot_io.connections().items()},
                 "change": {

@@ -109,9 +109,8 @@ sysctls:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table, ipvs_table_io
 
-TABLE = "/proc/net/ip_vs"
 SYSCTLS = "/proc/sys/net/ipv4/vs"
 
 
@@ -131,8 +130,8 @@ def main() -> None:
         sysctls = {name: read(f"{SYSCTLS}/{name}").strip() for name in sorted(os.listdir(SYSCTLS))}
     module.exit_json(
         changed=False,
-        loaded=os.path.exists(TABLE),
-        virtual_servers=ipvs_table.services(read(TABLE)),
+        loaded=os.path.exists(ipvs_table_io.PATH),
+        virtual_servers=ipvs_table.services(ipvs_table_io.read_table_text()),
         sysctls=sysctls,
     )
 

@@ -119,7 +119,6 @@ from collections.abc import Container
 from typing import TYPE_CHECKING, Optional
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.lvs.cluster.plugins.module_utils.change import snapshot_io
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import (
     engines_io,
     hold,
@@ -129,7 +128,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain import (
     target_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent
-from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table, ipvs_table_io
 from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
@@ -144,7 +143,7 @@ Texts = tuple[Optional[str], Optional[str]]
 
 def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table. configured: services that are known to exist."""
-    return list(ipvs_table.rows(snapshot_io.read_text(snapshot_io.IP_VS), configured))
+    return list(ipvs_table.rows(ipvs_table_io.read_table_text(), configured))
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:

@@ -16,9 +16,10 @@ from ..drain import engines_io, records_io
 from ..engine import commands, layout, systemd_io
 from ..engine import install_io as package
 from ..host import ipvs_table, linux_io, settings
+from ..host.ipvs_table_io import read_table_text
 from ..host.module import list_removed_units, needs_reload
 from . import history_io, loaded_io
-from .snapshot_io import IP_VS, DirectorState, read_text, run, run_tool
+from .snapshot_io import DirectorState, run, run_tool
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
@@ -107,7 +108,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
     if revision.keepalived is None:
         original_state.remember_services(director.units)
     starts = any(order[0] in ("start", "restart") for order in orders)
-    had_services = bool(ipvs_table.servers_by_service(read_text(IP_VS)))
+    had_services = bool(ipvs_table.servers_by_service(read_table_text()))
     drains = engines_io.list_drains(director.engine, _read_rows()) if starts else []
     if drains and revision.engine == "agent":
         engines_io.give_to_agent(drains)
@@ -137,7 +138,7 @@ def _run_engine(revision: Revision, director: DirectorState, orders: Sequence[co
 
 
 def _read_rows() -> list[ipvs_table.Row]:
-    return list(ipvs_table.rows(read_text(IP_VS)))
+    return list(ipvs_table.rows(read_table_text()))
 
 
 def _apply_settings(revision: Revision) -> None:

@@ -20,10 +20,11 @@ from ..engine.systemd_io import ask_agent
 from ..fault_cause import GROUP_FAULT, GROUP_PENDING, Cause, CauseKind
 from ..health import engine_state
 from ..host import ipvs_table
+from ..host.ipvs_table_io import read_table_text
 from ..interfaces import InterfaceError, read_interfaces
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
-from .snapshot_io import IP_VS, own_addresses, read_text, run
+from .snapshot_io import own_addresses, run
 from .views import HOLD_NAME, NOBODY, SELF, ExpectedState, RouterKey, View, list_flapping, list_waiting
 
 if TYPE_CHECKING:
@@ -95,7 +96,7 @@ class Observer:
         own = self._addresses.read()  # before the engine is asked, which can take seconds
         self._refresh_unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
-        table = read_text(IP_VS)
+        table = read_table_text()
         holders = {}
         for interface in (listener.segment.interface for listener in self._listeners):
             proxies = self._find_proxies(interface)

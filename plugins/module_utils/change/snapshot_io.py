@@ -15,6 +15,7 @@ from ..engine import commands
 from ..engine import systemd_io as service
 from ..engine.systemd_io import ask_agent
 from ..host import firewalls, ipvs_table
+from ..host.ipvs_table_io import read_table_text
 from ..host.real_server import LINKS
 from ..interfaces import InterfaceError, read_interfaces
 from ..paths import SEARCH_PATH
@@ -24,7 +25,6 @@ from ..service_key import format_destination
 if TYPE_CHECKING:
     from ..status_types import Weight
 
-IP_VS = "/proc/net/ip_vs"
 COMMAND_TIMEOUT = 100
 """Seconds. systemd itself waits 90 for a unit, and then says what is wrong."""
 
@@ -42,15 +42,6 @@ def run_tool(words: Sequence[str], text: str | None = None) -> tuple[int, str, s
     return run([program, *words[1:]], text)
 
 
-def read_text(path: str) -> str:
-    """The text of a file, or '' if it does not exist."""
-    try:
-        with open(path, encoding="utf-8", errors="replace") as file:
-            return file.read()
-    except OSError:
-        return ""
-
-
 def own_addresses() -> set[str]:
     """The addresses of this host, without the virtual addresses that it has as a real server."""
     try:
@@ -62,7 +53,7 @@ def own_addresses() -> set[str]:
 
 def saved_table() -> str | None:
     """The kernel's table in the format of `ipvsadm -Sn`. None if the host has no program that can print it."""
-    if not ipvs_table.servers_by_service(read_text(IP_VS)):
+    if not ipvs_table.servers_by_service(read_table_text()):
         return ""
     for words in (["lvs-agent", "ipvs", "save"], ["ipvsadm", "-Sn"]):
         program = next(
@@ -86,7 +77,7 @@ def connections() -> dict[str, tuple[int, int]]:
     """The active and inactive connections, by `service -> destination`."""
     return {
         format_destination(row.service, row.destination): (row.active, row.inactive)
-        for row in ipvs_table.rows(read_text(IP_VS))
+        for row in ipvs_table.rows(read_table_text())
     }
 
 

@@ -13,6 +13,7 @@ import re
 from typing import TYPE_CHECKING
 
 from ..host import connection_table_io, ipvs_table
+from ..host.ipvs_table_io import read_table_text
 from . import director_checks as checks
 from . import forwarding_io, host_io, server_checks
 from .records import RP_FILTER, identify_service, list_addresses, name_service
@@ -68,14 +69,14 @@ def _list_uplinks() -> tuple[str, ...]:
 def read_table(expected: Requirements) -> dict[str, list[ipvs_table.RealServer]]:
     """The real servers in the kernel's table, by service. A firewall mark without servers is left out."""
     configured = {identify_service(service) for service in expected["services"]}
-    table = ipvs_table.servers_by_service(host_io.read_text("/proc/net/ip_vs"), configured)
+    table = ipvs_table.servers_by_service(read_table_text(), configured)
     return {name_service(key): servers for key, servers in table.items() if servers or not key.fwmark}
 
 
 def read_running(expected: Requirements, path: str, links: dict[str, Link]) -> dict[str, RunningService]:
     """Return the services in the kernel's table that are expected, or whose VIP or mark is in the file at `path`."""
     configured = {identify_service(service) for service in expected["services"]}
-    table = ipvs_table.servers_by_service(host_io.read_text("/proc/net/ip_vs"), configured)
+    table = ipvs_table.servers_by_service(read_table_text(), configured)
     named = set() if configured.issuperset(table) else _list_service_words(host_io.read_text(path))
     own = {address for address, name in list_addresses(links).items() if not server_checks.is_hidden(links[name])}
     vips = {item["address"] for router in expected["routers"] for item in router["addresses"]}

@@ -7,17 +7,16 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import container_io, director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux, service_rules
+from .ipvs_table_io import read_table_text
 from .openings import Opening, family_of
 
 if TYPE_CHECKING:
     from .settings import Desired
 
 OWNER = "director firewall"
-IP_VS = Path("/proc/net/ip_vs")
 _NAME = "director"  # in the names of chains, of the script and of its unit
 
 
@@ -105,13 +104,6 @@ def _other_openings(needs: Mapping[str, Any], networks: Mapping[str, Sequence[st
     return openings
 
 
-def _read_ipvs_table() -> str:
-    try:
-        return IP_VS.read_text(encoding="ascii")
-    except OSError:  # the module is not loaded yet
-        return ""
-
-
 def _forwarding(
     run: linux_io.Run, host: firewall_host.Firewall, needs: Mapping[str, Any]
 ) -> tuple[list[nft_rules.Rules], list[str]]:
@@ -120,7 +112,7 @@ def _forwarding(
         forwarded.read_endpoints(needs.get(key)) for key in ("direct", "nat", "nat_servers", "data_path")
     )
     if needs.get("draining"):
-        servers += forwarded.list_removed(_read_ipvs_table(), needs["draining"], servers)
+        servers += forwarded.list_removed(read_table_text(), needs["draining"], servers)
     if host.backend == "nftables":
         first = [*forwarded.nft_invalid([*direct, *nat]), *forwarded.nft_answers(checked)]
         return [

@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import repla
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import ask_agent, extract_status
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
+from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table_io import read_table_text
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
@@ -100,7 +101,7 @@ def list_held_addresses() -> list[str]:
 def list_active_servers() -> set[tuple[str, str]]:
     """Return (service, server) for each server that gets clients, in the kernel's notation."""
     active, service = set(), ""
-    for line in host_io.read_text("/proc/net/ip_vs").splitlines()[3:]:
+    for line in read_table_text().splitlines()[3:]:
         words = line.split()
         if words[0] != "->":
             service = line

@@ -7,12 +7,14 @@ Long because a guest boots once a file: what needs the same kernel stands togeth
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import subprocess
 import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table, ipvs_table_io
 from netns import Host, bridge, get, plug, wait
 
 from lvs_agent.ipvs import listing, save
@@ -448,3 +450,16 @@ def test_counters_and_connections_of_real_traffic(ipvs, host):
 
 def host_lines(*command):
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
+
+
+def test_modules_read_all_services_although_another_namespace_has_some():
+    """The text is several pages long, and the kernel keeps the services of both in one hash table."""
+    ports = range(1000, 1300)
+    rules = "".join(f"-A -t 192.0.2.1:{port} -s rr\n" for port in ports)
+    with contextlib.closing(Host("container")) as container, contextlib.closing(Host("reader")) as reader:
+        for host in (container, reader):
+            with host:
+                subprocess.run(["ipvsadm", "-R"], input=rules, text=True, check=True)
+        with reader:
+            services = ipvs_table.servers_by_service(ipvs_table_io.read_table_text())
+    assert sorted(service.port for service in services) == list(ports)

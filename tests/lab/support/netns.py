@@ -151,7 +151,10 @@ class Host:
         """The IPv4 table: {"TCP 10.0.0.1:80 rr": {"10.0.0.2:80": weight}}; a mark's is "FWM 1 rr"."""
         table: dict[str, dict[str, int]] = {}
         servers: dict[str, int] = {}
-        for line in self.read("/proc/thread-self/net/ip_vs").splitlines()[3:]:
+        # Larger reads skip services beyond the first page, if other hosts have some too (see ipvs_table_io.py).
+        with self, Path("/proc/thread-self/net/ip_vs").open("rb", buffering=0) as file:
+            text = b"".join(iter(lambda: file.read(16), b"")).decode()
+        for line in text.splitlines()[3:]:
             words = line.split()
             if words[0] == "->":
                 servers[_dotted(words[1])] = int(words[3])

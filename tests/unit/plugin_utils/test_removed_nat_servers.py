@@ -8,7 +8,7 @@ import json
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall_choice
+from ansible_collections.lvs.cluster.plugins.module_utils.host import firewall_choice, ipvs_table_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import firewall_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -35,9 +35,9 @@ def run(words, _text):
     ],
 )
 def test_whose_responses_pass(monkeypatch, tmp_path, line, engine, table, servers):
-    monkeypatch.setattr(firewall_choice, "IP_VS", tmp_path / "ip_vs")
+    monkeypatch.setattr(ipvs_table_io, "PATH", tmp_path / "ip_vs")
     if table is not None:
-        firewall_choice.IP_VS.write_text(table)
+        ipvs_table_io.PATH.write_text(table)
     known = Inventory({}, lambda _host: {"director_engine": engine})
     needs = firewall_needs.of_host(conf.read(TEXT.format(line), "f").document, "d1", known)
     desired = firewall_choice.choose(run, json.loads(json.dumps(needs)), "ufw").desired
