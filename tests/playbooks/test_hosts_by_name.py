@@ -15,7 +15,8 @@ from test_repositories import FIRST_STEPS, read_review, run, write
 
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12}
 CLUSTER = {"vip": "192.0.2.80", "services": [{"type": "http", "real_servers": "web"}]}
-REFUSED = {"ansible_connection": "ssh", "ansible_ssh_common_args": "-F none -o ProxyCommand=false"}
+# The proxy reads ssh's banner before it ends. Otherwise ssh reports a broken pipe whenever the proxy is faster.
+REFUSED = {"ansible_connection": "ssh", "ansible_ssh_common_args": "-F none -o 'ProxyCommand=sed -n q'"}
 _CHECK, _COPY = FIRST_STEPS["tasks"]
 PLAY = {**FIRST_STEPS, "tasks": [_CHECK, {**_COPY, "delegate_to": "localhost"}]}
 
