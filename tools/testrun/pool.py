@@ -40,6 +40,7 @@ class RunningJob:
         self.temporary = tempfile.TemporaryDirectory(prefix="lvs-")
         self.is_isolated = not list_unmet(["namespaces"])
         self.started = time.monotonic()
+        self.cpu_seconds = 0.0
         with open(self.log, "wb") as log:
             # Linux may divide CPU time by sessions first. In one session, all jobs would get less than one guest.
             self.process = subprocess.Popen(
@@ -76,6 +77,14 @@ class RunningJob:
             options.append(f"--unmet={unmet[0]}")
         return [python, "-m", "pytest", *options, self.job.path]
 
+    def has_exited(self) -> bool:
+        """Reap the process if it has exited. Its CPU time, with that of its guests, is then added to our children's."""
+        before = os.times()
+        status = self.process.poll()
+        after = os.times()
+        self.cpu_seconds += after.children_user + after.children_system - before.children_user - before.children_system
+        return status is not None
+
     def finish(self) -> Results:
         """Read the results after the process has exited, and print how the job went."""
         results = read_results(self.junit, self.process.returncode)
@@ -83,7 +92,8 @@ class RunningJob:
             results[MACHINE] = Result(FAILED, differences)
         if self.job.part.prints_measurements or not is_green(results):
             print(self.log.read_text(errors="replace"), differences, sep="")
-        print(f"{time.monotonic() - self.started:4.0f} s  {self.job.title}: {summarize(results.values())}")
+        times = f"{time.monotonic() - self.started:4.0f} s, CPU {self.cpu_seconds:4.0f} s"
+        print(f"{times}  {self.job.title}: {summarize(results.values())}")
         return results
 
     def close(self) -> None:
@@ -110,7 +120,7 @@ def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix
                 running.append(RunningJob(job, suffix))
             time.sleep(POLL_SECONDS)
             for run in list(running):
-                if run.process.poll() is not None:
+                if run.has_exited():
                     record(run.job, run.finish())
                     run.close()
                     running.remove(run)
