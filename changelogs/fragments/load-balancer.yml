@@ -63,3 +63,10 @@ bugfixes:
   - >-
     agent - behind routers, a director that reached none of its servers went on attracting clients if its services failed open. It
     is now the routers' last resort.
+  - >-
+    agent - after a director was paused in the middle of an update of its table, the next failed server stayed in for up to
+    ten seconds longer. The delay is now two seconds at most.
+  - >-
+    agent - ``prove`` advised ``HTTP_GET`` for servers that have one.
+  - >-
+    director - a play now warns that the engine keepalived ignores ``active_active``.

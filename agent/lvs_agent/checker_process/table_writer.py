@@ -37,6 +37,8 @@ if TYPE_CHECKING:
 
 UPDATE_BACKOFF_FACTOR = 4.0
 """After a table update that took t seconds the next waits this factor times t; verdicts are collected meanwhile."""
+MAX_UPDATE_BACKOFF = 2.0
+"""Seconds. An update also takes long if the host is paused during it, and the next failed server must still leave."""
 
 
 class TableWriter:
@@ -110,8 +112,7 @@ class TableWriter:
             owned = {key: entry for key, entry in current.items() if key in desired or key in self._table.to_remove}
             self._local_node.has_foreign_services = len(owned) < len(current)
             change_count = self._table.update(owned, desired, is_whole=True)
-        now = self._loop.now()
-        self.next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+        self._postpone_next_update(started)
         return change_count
 
     def write_services(self, names: list[str]) -> None:
@@ -122,8 +123,11 @@ class TableWriter:
         if current is not None:
             entries = [entry for service in services for entry in self._entries(service)]
             self._table.update(current, {entry.service.key: entry for entry in entries})
+        self._postpone_next_update(started)
+
+    def _postpone_next_update(self, started: float) -> None:
         now = self._loop.now()
-        self.next_update = now + UPDATE_BACKOFF_FACTOR * (now - started)
+        self.next_update = now + min(UPDATE_BACKOFF_FACTOR * (now - started), MAX_UPDATE_BACKOFF)
 
     def update_weights(self, changed: Sequence[str] = ()) -> None:
         """Update the table for `changed` virtual servers and for slow starts, and schedule the next slow-start step."""

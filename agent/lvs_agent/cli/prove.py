@@ -77,7 +77,7 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
             lines.append(f"  {describe_check(proof.check):<{width}}  {summary}")
             if proof.undetected:
                 lines.append(f"    under {_servers(proof)}")
-                lines.append(f"    {suggest_remedy(proof)}")
+                lines.append(f"    {suggest_remedy(proof, proofs)}")
         lines.append("")
     total = f"{len(proofs)} different check{'s' * (len(proofs) != 1)}"
     lines.append(f"{file}: {total}: {len(good)} see every fault, {len(green)} stay green, {len(open_)} not proven")

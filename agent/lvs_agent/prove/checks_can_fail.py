@@ -13,7 +13,7 @@ from __future__ import annotations
 import enum
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
@@ -263,8 +263,19 @@ def describe_check(check: Check) -> str:
     return f"{check.name} as {login}" if login else check.name
 
 
-def suggest_remedy(proof: Proof) -> str:
-    """A hint how a check could detect the faults that it misses."""
+def _list_stronger_checks(proof: Proof, proofs: Sequence[Proof]) -> list[Check]:
+    """Return the other checks of its servers that detect all that it misses; none unless each server has one."""
+    detecting = [other for other in proofs if set(proof.undetected) <= other.results.keys() - other.undetected]
+    stronger = [other for other in detecting if not set(other.servers).isdisjoint(proof.servers)]
+    covered = {server for other in stronger for server in other.servers}
+    return [other.check for other in stronger] if covered.issuperset(proof.servers) else []
+
+
+def suggest_remedy(proof: Proof, proofs: Sequence[Proof]) -> str:
+    """A hint how a check could detect the faults that it misses. proofs: those of the whole file."""
+    if stronger := _list_stronger_checks(proof, proofs):
+        names = ", ".join(dict.fromkeys(map(describe_check, stronger)))
+        return f"each of its servers also has a check that detects these: {names}"
     check = proof.check
     if isinstance(check, TcpCheck):
         return "it tests only that the port is open: use a check of the protocol, such as HTTP_GET"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports what only the agent does when a VIP moves, for the engine keepalived, which would skip it; pure."""
+"""Reports what only the agent does with a VIP, for the engine keepalived, which would skip it; pure."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 _EFFECTS = {
     "reset_connections": "idle clients of {} do not notice a move",
     "finish_timeout": "each move of {} breaks its connections",
+    "active_active": "only the master of {} serves clients",
 }
 
 
@@ -27,7 +28,7 @@ def list_refusals(document: model.Document, replaced: frozenset[str], file: str)
 
 
 def list_warnings(document: model.Document, file: str) -> list[str]:
-    """A warning for each `reset_connections` and `finish_timeout`."""
+    """A warning for each keyword of an instance without which clients fare worse."""
     return [
         f"{file}: warning[agent-only]: keepalived ignores {keyword}, so {effect.format(block.name)}\n"
         f"  help: use director_engine: agent, or remove {keyword}"

@@ -163,6 +163,18 @@ def test_the_command(tmp_path, capsys, checks, status):
     assert report["faults"]["closed"]["green"] is False
 
 
+@pytest.mark.parametrize(
+    ("with_page", "advice"),
+    [(2, "each of its servers also has a check that detects these: HTTP_GET /"), (1, "such as HTTP_GET")],
+)
+def test_a_check_that_the_servers_have_is_not_advised(with_page, advice):
+    both, port = document(model.TcpCheck(), model.HttpGet(urls=(URL,))), document(model.TcpCheck())
+    (block,) = both.virtual_servers
+    servers = (*block.real_servers[:with_page], *port.virtual_servers[0].real_servers[with_page:])
+    proofs = checks_can_fail.prove(replace(both, virtual_servers=(replace(block, real_servers=servers),)))
+    assert checks_can_fail.suggest_remedy(proofs[0], proofs).endswith(advice)
+
+
 def test_files_that_cannot_be_proven(tmp_path, capsys):
     path = tmp_path / "keepalived.conf"
     assert cli.main(["prove", str(path)]) == 3

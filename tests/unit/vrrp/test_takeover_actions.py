@@ -71,10 +71,13 @@ def test_an_insecure_command_is_kept_as_one_that_fails(keyword, tmp_path):
         ("keepalived", (ACQUIRE, "notify_master /bin/true"), 1, 0),
         ("keepalived", (ACQUIRE, "@^lvs_agent notify_master /bin/true"), 0, 0),
         ("keepalived", (RESET,), 0, 1),
+        ("keepalived", ("@lvs_agent active_active",), 0, 1),
+        ("agent", ("@lvs_agent active_active",), 0, 0),
     ],
 )
 def test_a_play_tells_what_keepalived_would_skip(engine, lines, errors, warnings):
-    result = director_needs.check(write(*lines), "f", "d1", engine)
+    link = f"script_user root\n@lvs_agent peer 10.0.0.3\n@lvs_agent peer_key {'0123456789abcdef' * 4}"
+    result = director_needs.check(write(*lines, settings=link), "f", "d1", engine)
     assert (len(result.errors), sum("agent-only" in text for text in result.warnings)) == (errors, warnings)
 
 
