@@ -78,7 +78,7 @@ class RunningJob:
         return [python, "-m", "pytest", *options, self.job.path]
 
     def has_exited(self) -> bool:
-        """Reap the process if it has exited. Its CPU time, with that of its guests, is then added to our children's."""
+        """Reap the process if it has exited. Only then is its CPU time added to that of our children."""
         before = os.times()
         status = self.process.poll()
         after = os.times()
@@ -92,8 +92,8 @@ class RunningJob:
             results[MACHINE] = Result(FAILED, differences)
         if self.job.part.prints_measurements or not is_green(results):
             print(self.log.read_text(errors="replace"), differences, sep="")
-        times = f"{time.monotonic() - self.started:4.0f} s, CPU {self.cpu_seconds:4.0f} s"
-        print(f"{times}  {self.job.title}: {summarize(results.values())}")
+        cpu = "" if self.job.is_lab else f"; {self.cpu_seconds:.0f} s of CPU"  # a guest's time is lost when it is killed
+        print(f"{time.monotonic() - self.started:4.0f} s  {self.job.title}: {summarize(results.values())}{cpu}")
         return results
 
     def close(self) -> None:
