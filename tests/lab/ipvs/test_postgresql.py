@@ -18,7 +18,7 @@ from postgresql_pair import PORT, ROLE_PORT, Database, Writer
 from quick_start import Cluster, Site, set_cables
 
 sys.path.append(str(Path(__file__).parents[2]))
-from bench.matrix.contenders import OURS, read_contenders
+from bench.matrix.contenders import OURS, merge, read_contenders
 
 pytestmark = pytest.mark.uml(limit=300, mem="1G")
 
@@ -31,7 +31,7 @@ def start_director(site, stack):
     (service,) = description["virtual_servers"]
     service["TCP_CHECK"] = {**service["TCP_CHECK"], "connect_port": ROLE_PORT}
     cluster = Cluster(site, "agent", count=1)
-    cluster.configure({**description, "peer_link": False})
+    cluster.configure(merge(description, {"peer_link": False, "global_defs": {"lvs_sync_daemon": None}}))
     (director,) = cluster.directors
     stack.callback(director.cut)
     stack.callback(lambda: print(director.log()))
