@@ -77,10 +77,11 @@ def test_the_primary_servers_serve(cluster, user):
 
 
 def test_the_playbook_sets_a_weight_on_all_directors(cluster, user):
-    assert pages.changes(user.type(*typed("operate", "weight_value"))) == {"d1": 1, "d2": 1}
+    nothing = dict.fromkeys(NUMBERS, 0)
+    assert pages.changes(user.type(*typed("operate", "weight_value"))) == {**nothing, "d1": 1, "d2": 1}
     assert weights(cluster) == ["192.0.2.11  weight 5\n"] * 2
     becomes(lambda: answers(cluster), ["r1"] * 10 + ["r2"] * 2, SETTLED)
-    assert pages.changes(user.type(*typed("operate", "weight_value"))) == {"d1": 0, "d2": 0}
+    assert pages.changes(user.type(*typed("operate", "weight_value"))) == nothing
     unknown = typed("operate", "weight_value")[0].replace("=r1", "=192.0.2.99")
     assert "192.0.2.99 is in no service here" in user.type(f"! {unknown}")
 
