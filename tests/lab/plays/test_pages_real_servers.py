@@ -78,7 +78,7 @@ def test_a_rolling_deploy_loses_no_request(cluster, user):
 
 
 def test_a_drain_below_the_floor_changes_no_director(cluster, user):
-    output = user.type(f"! {typed('real-servers', 'drain_wait')[0]} -e drain_floor=2")
+    output = user.type(f"! {typed('operate', 'drain_wait')[0]} -e drain_floor=2")
     assert "nothing was changed" in " ".join(output.split())
     assert all(table(cluster, name).count("-w 1") == 2 for name in ("d1", "d2"))
 
