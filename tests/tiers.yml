@@ -178,6 +178,7 @@ fast_kernel:
   tests/lab/plays/test_lasting.py: false  # these two compare Debian 12 and 13
   tests/lab/plays/test_network_manager.py: false
   tests/lab/plays/test_readme.py: false  # as a new user
+  tests/lab/pools: true
   tests/lab/safe: true
   tests/lab/shipped: true
   tests/lab/transaction: true
