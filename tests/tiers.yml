@@ -211,8 +211,10 @@ tiers:
   tests/unit/conf/test_ignored.py: ci
   tests/unit/conf/test_layout.py: {test_whatever_is_laid_out_is_stable: ci}
   tests/unit/conf/test_mapping.py: {test_whatever_is_given_*: ci}
+  tests/unit/conf/test_mapping_origins.py: {test_every_line_of_every_document_*: ci}
   tests/unit/conf/test_mutations.py: ci
   tests/unit/conf/test_odd_words.py: ci
+  tests/unit/conf/test_pcre2.py: {test_anything_finds_*: ci}
   tests/unit/conf/test_planned.py: {test_documents_made_at_random_are_planned: ci}
   tests/unit/conf/test_round_trip.py: {test_every_declared_field_alone: ci}
   tests/unit/conf/test_rule_help.py: ci
@@ -220,12 +222,14 @@ tiers:
   tests/unit/convert/test_proof.py: {test_each_director_keeps_its_meaning_or_the_difference_is_reported: ci}
   tests/unit/docs/test_bench_page.py: ci
   tests/unit/incident/test_incident_page.py: {test_a_hundred_thousand_events: all}
+  tests/unit/plugin_utils/test_agent_archive.py: {test_nothing_that_the_agent_imports_*: ci}
   tests/unit/plugin_utils/test_misplaced_secrets.py: {"test_every_shape_*": all}
   tests/unit/plugin_utils/test_yaml_help.py: {test_every_proposal_is_accepted: ci, test_the_key_that_is_proposed_*: ci}
   tests/unit/prove/test_prove.py: {"*": ci, test_the_command: quick}
   tests/unit/shares/test_division.py: {test_only_the_clients_*: ci}
   tests/unit/test_earlier_programs.py: ci
   tests/unit/test_laws.py: {test_no_*_in_a_circle: ci}
+  tests/unit/vrrp/test_holding_back.py: {test_each_pair_of_reasons_*: ci}
 
   tests/scenarios: quick
   tests/scenarios/test_acquire.py:
@@ -259,7 +263,9 @@ tiers:
   tests/scenarios/test_linked_directors.py: {test_random_faults: all, "test_random_faults[0]": ci}
   tests/scenarios/test_many_routers.py: ci
   tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
-  tests/scenarios/test_one_primary.py: {"*": ci, test_a_hiccup_*: quick, test_a_stale_primary_*: quick, test_a_promoted_replica_gets_*: quick}
+  tests/scenarios/test_one_primary.py: {"*": ci, test_a_hiccup_*: quick, test_a_stale_primary_*: quick, "test_a_promoted_replica_gets_*-2]": quick}
+  tests/scenarios/test_funnel.py: {"*": ci, test_the_vip_moves_once_*: quick}
+  tests/scenarios/test_several_instances.py: {test_standby_fails_only_if_*: ci}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_stale_primary.py: {"*": all, test_the_crash_recovery_*: ci, "test_a_promotion_is_*-cut_power]": ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
