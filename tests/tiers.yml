@@ -30,7 +30,9 @@ parts:
       - tests/unit/peers
       - tests/unit/conf
       - tests/unit/plugin_utils
+      - tests/unit/change
       - tests/unit/checks
+      - tests/unit/cli
       - tests/unit/parent
       - tests/runner
       - tests/packaging
