@@ -92,7 +92,7 @@ class RunningJob:
             results[MACHINE] = Result(FAILED, differences)
         if self.job.part.prints_measurements or not is_green(results):
             print(self.log.read_text(errors="replace"), differences, sep="")
-        cpu = "" if self.job.is_lab else f"; {self.cpu_seconds:.0f} s of CPU"  # a guest's time is lost when it is killed
+        cpu = "" if self.job.is_lab else f"; {self.cpu_seconds:.0f} s of CPU"  # a killed guest is not counted
         print(f"{time.monotonic() - self.started:4.0f} s  {self.job.title}: {summarize(results.values())}{cpu}")
         return results
 
