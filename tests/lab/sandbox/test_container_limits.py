@@ -23,7 +23,7 @@ PLAY = ("ansible-playbook", "-i", "inventory.yml", "play.yml")
 def project(tmp_path):
     """Only d1 and r1 exist."""
     made = Project(tmp_path, "readme")
-    del made.cluster["peer_link"]
+    del made.cluster["peer_link"], made.cluster["global_defs"]["lvs_sync_daemon"]
     made.variables.update(
         ansible_connection="local",
         ansible_pipelining=True,
