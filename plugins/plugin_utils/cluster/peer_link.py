@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import PEER_KEY_
 WORD = "peer_link"
 MANAGED_KEY = f"file:{PEER_KEY_FILE}"
 """The value of peer_key with which the roles manage the key."""
+_DAEMON_OPTIONS = frozenset(("id", "maxlen", "port", "ttl", "group"))
 Block = dict[str, Any]
 
 
@@ -37,8 +38,10 @@ def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding
     if is_wanted is None:
         help_text = "write true; a key or peers of your own go into global_defs"
         return config, [PathFinding(ERROR, "bad-value", "it is neither true nor false", help_text, f"{path}.{WORD}")]
-    if not is_wanted or not isinstance(settings, dict):
+    if not isinstance(settings, dict):
         return config, []
+    if not is_wanted:
+        return _refuse_lone_options(config, settings, path)
     routers = _list_blocks(config, "vrrp_instance")
     if not routers:
         message, help_text = "the peer link needs a vrrp_instance", f"remove {WORD}"
@@ -52,6 +55,18 @@ def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding
     elif habits.truth(daemon) is False:
         del settings["lvs_sync_daemon"]
     return {**config, "global_defs": settings}, []
+
+
+def _refuse_lone_options(config: Block, settings: Block, path: str) -> tuple[Block, list[PathFinding]]:
+    """A written long form has options for the link's sync daemon. Its user may remove the link and leave them."""
+    daemon = settings.get("lvs_sync_daemon")
+    if not (isinstance(daemon, dict) and daemon and daemon.keys() <= _DAEMON_OPTIONS):
+        return config, []
+    message = f"without {WORD}, the sync daemon needs an interface"
+    help_text = f"add `interface`, or `{WORD}: true`, or remove lvs_sync_daemon"
+    finding = PathFinding(ERROR, "missing-value", message, help_text, f"{path}.global_defs.lvs_sync_daemon.interface")
+    others = {word: value for word, value in settings.items() if word != "lvs_sync_daemon"}
+    return {**config, "global_defs": others}, [finding]
 
 
 def _list_blocks(config: Block, word: str) -> list[Block]:
