@@ -15,7 +15,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import PEER_KEY_
 WORD = "peer_link"
 MANAGED_KEY = f"file:{PEER_KEY_FILE}"
 """The value of peer_key with which the roles manage the key."""
-_DAEMON_OPTIONS = frozenset(("id", "maxlen", "port", "ttl", "group"))
+_DAEMON_OPTIONS = frozenset(("instance", "id", "maxlen", "port", "ttl", "group"))
+"""The keys of lvs_sync_daemon beside `interface`. Any other key may be a typo of that one, which gets its own hint."""
 Block = dict[str, Any]
 
 
@@ -58,9 +59,9 @@ def expand(config: Block, host: str, path: str) -> tuple[Block, list[PathFinding
 
 
 def _refuse_lone_options(config: Block, settings: Block, path: str) -> tuple[Block, list[PathFinding]]:
-    """A written long form has options for the link's sync daemon. Its user may remove the link and leave them."""
+    """Only the peer link derives the sync daemon's interface, so without the link the user has to write it."""
     daemon = settings.get("lvs_sync_daemon")
-    if not (isinstance(daemon, dict) and daemon and daemon.keys() <= _DAEMON_OPTIONS):
+    if not (isinstance(daemon, dict) and daemon.keys() <= _DAEMON_OPTIONS):
         return config, []
     message = f"without {WORD}, the sync daemon needs an interface"
     help_text = f"add `interface`, or `{WORD}: true`, or remove lvs_sync_daemon"

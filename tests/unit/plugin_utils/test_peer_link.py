@@ -66,6 +66,8 @@ def test_false_is_no_link():
         ({"peer_link": KEY}, "lvs_cluster.peer_link: error[bad-value]: it is neither true nor false"),
         ({"peer_link": None}, "it is neither true nor false"),
         ({"peer_link": False, "global_defs": {"lvs_sync_daemon": {"maxlen": 44}}}, "add `interface`, or"),
+        ({"peer_link": False, "global_defs": {"lvs_sync_daemon": {"id": 5, "instance": "V"}}}, "add `interface`, or"),
+        ({"peer_link": False, "global_defs": {"lvs_sync_daemon": {}}}, "add `interface`, or"),
         ({"vrrp_instances": []}, "needs a vrrp_instance"),
         ({"global_defs": {"peer_link": True}}, "write it beside vrrp_instances"),
         ({"vrrp_instances": [{**ROUTER, "virtual_router_id": 300}]}, "virtual_router_id"),
