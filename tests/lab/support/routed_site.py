@@ -15,7 +15,16 @@ from plays import FAR, NUMBERS, VIPS
 
 from lvs_agent.control import unix
 
-MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_mh", "ipip", "ip6_tunnel", "iptable_filter", "iptable_mangle", "ip6table_filter")
+MODULES = (
+    "ip_vs",
+    "ip_vs_rr",
+    "ip_vs_wlc",
+    "ipip",
+    "ip6_tunnel",
+    "iptable_filter",
+    "iptable_mangle",
+    "ip6table_filter",
+)
 ROUTES = ("route add 172.20.0.0/24 via 10.9.0.10", "route add fd00:99::/64 via fd00:9::10")
 SERVICES = {
     f"TCP [{vip}]:80" if family == 6 else f"TCP {vip}:80": (vip, FAR[family])
@@ -25,8 +34,8 @@ SERVICES = {
 PLAIN = ("lvs_sched rr;delay_loop 5", "TCP_CHECK {;connect_timeout 3;}")
 RECOMMENDED = (
     (
-        "lvs_sched mh;mh-port;mh-fallback;delay_loop 1;delay_before_retry 0.2;inhibit_on_failure;"
-        "@lvs_agent sloppy_tcp;@lvs_agent redispatch;@lvs_agent fail_open"
+        "lvs_sched wlc;delay_loop 1;delay_before_retry 0.2;inhibit_on_failure;@lvs_agent redispatch;"
+        "@lvs_agent bad_response_grace 4;@lvs_agent max_delay_loop 10;@lvs_agent fail_open;@lvs_agent check_first"
     ),
     "TCP_CHECK {;connect_timeout 1;};HTTP_GET {;url {;path /;};}",
 )
@@ -124,8 +133,11 @@ class Site:
     def is_served(self, name):
         return self.read_states(name) == dict.fromkeys(SERVICES, "served")
 
+    def list_problems(self, name, severity):
+        return sorted({row["code"] for row in self.read_status(name)["problems"] if row["severity"] == severity})
+
     def list_critical(self, name):
-        return sorted({row["code"] for row in self.read_status(name)["problems"] if row["severity"] == "critical"})
+        return self.list_problems(name, "critical")
 
     def request(self, service, timeout=SLOWER):
         """Return whether a client behind the router is served."""

@@ -23,10 +23,23 @@ pytestmark = pytest.mark.uml(limit=1200, mem="1200M")
 SITES, WATCH_TIME, INTERVAL = 4, 100, 0.2
 UNSEEN = ("master-drops-the-clients", "router-neighbour-entry")
 """No packet of a client reaches IPVS, which looks like a site without traffic."""
+AVOIDED = (
+    "server-input-DR",
+    "server-output-TUN",
+    "server-tunnel-protocol-TUN",
+    "server-blackhole-rule-DR",
+    "server-rule-IPv6-TUN",
+    "server-rp-filter-TUN",
+    "server-lacks-the-VIP-DR",
+    "tunnel-down-TUN",
+    "listener-on-its-own-address-DR",
+)
+"""One server completes no handshake at the VIP, so the master ends the outage by giving it weight 0."""
 
 
 class Trial(NamedTuple):
     critical: list
+    warnings: list
     seconds: float
     served: list
 
@@ -52,7 +65,8 @@ def try_case(number, name):
                 requests.append(clients.submit(site.request, service))
                 time.sleep(INTERVAL)
             critical = site.list_critical("d1")
-        return Trial(critical, time.monotonic() - began, [request.result() for request in requests])
+        seconds, warnings = time.monotonic() - began, site.list_problems("d1", "warning")
+        return Trial(critical, warnings, seconds, [request.result() for request in requests])
 
 
 @pytest.fixture(scope="module")
@@ -65,7 +79,11 @@ def trials(request):
 @pytest.mark.parametrize("name", CASES)
 def test_the_master_is_critical_exactly_when_it_can_see_clients_fail(trials, name):
     trial = trials[name].result()
-    print(f"{name}: {trial.critical} after {trial.seconds:.0f} s; {sum(trial.served)} of {len(trial.served)} served")
+    served = f"{sum(trial.served)} of {len(trial.served)} served"
+    print(f"{name}: {trial.critical} and {trial.warnings} after {trial.seconds:.0f} s; {served}")
     if name not in YIELDS:
         assert all(trial.served) != CASES[name].fails
-    assert bool(trial.critical) == (CASES[name].fails and name not in UNSEEN)
+    if name in AVOIDED:
+        assert "path-broken" in trial.warnings
+        assert all(trial.served[len(trial.served) // 2 :])
+    assert bool(trial.critical) == (CASES[name].fails and name not in UNSEEN + AVOIDED)
