@@ -173,9 +173,9 @@ class TestEngine:
         """
         play = Play(cluster, "drain", drain_server="192.168.140.137", drain_deadline=20)
         assert play.good, play.output
-        assert play.changes == {"d1": 1, "d2": 1}, play.output
+        assert play.changes == {"d1": 1, "d2": 1, "r1": 0, "r2": 0}, play.output
         assert all(table(cluster, name).count("-w 0") == 1 for name in ("d1", "d2"))
-        assert Play(cluster, "drain", drain_server="192.168.140.137").changes == {"d1": 0, "d2": 0}
+        assert set(Play(cluster, "drain", drain_server="192.168.140.137").changes.values()) == {0}
         refused = Play(cluster, "drain", drain_server="192.168.140.139")
         assert not refused.good
         assert "the floor" in refused.output, refused.output
