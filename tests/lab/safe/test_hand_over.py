@@ -14,6 +14,9 @@ from transactions import Site
 
 pytestmark = [pytest.mark.hosts, pytest.mark.needs("history")]
 
+IN_FLIGHT = 2
+"""One request for each move of the VIP: without a sync daemon and a peer link, no connection moves with it."""
+
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
@@ -31,18 +34,20 @@ def site(tmp_path_factory):
         cluster.down()
 
 
-@pytest.mark.parametrize(
-    ("playbook", "engine", "request_made"),
-    [
-        ("upgrade", "keepalived", "d1: standby"),
-        ("upgrade", "agent", "d2: master"),
-        ("maintain", "agent", "d1: standby"),
-    ],
-)
-def test_no_request_is_lost(site, playbook, engine, request_made):
-    with site.undisturbed(has_election=True):
+def move_vip(site, playbook, engine, request_made, lost):
+    with site.undisturbed(lost=lost, has_election=True):
         play = site.start(playbook, director_engine=engine)
         assert play.good, play.output + site.journals()
         site.wait_for_holder("d1")
     assert f"(item={request_made})" in play.output
     assert "ordinary failover" not in " ".join(play.output.split())
+
+
+@pytest.mark.parametrize(("engine", "request_made"), [("keepalived", "d1: standby"), ("agent", "d2: master")])
+def test_a_change_of_engine_loses_only_requests_in_flight(site, engine, request_made):
+    move_vip(site, "upgrade", engine, request_made, IN_FLIGHT)
+
+
+def test_maintenance_of_linked_agents_loses_no_request(site):
+    site.change(globals={"peer_key": "a" * 32, "lvs_sync_daemon": {"interface": "eth0", "maxlen": 44}})
+    move_vip(site, "maintain", "agent", "d1: standby", 0)
