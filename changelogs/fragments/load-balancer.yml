@@ -33,6 +33,9 @@ bugfixes:
     agent - a DR or TUN server that had lost the VIP passed its checks and kept its clients, which could not connect. In a TCP
     service with ``redispatch``, as in the short form, it now gets weight 0 until it is repaired (``path-broken``).
   - >-
+    agent - with ``wlc``, the status stayed green while the responses of one server got lost, because that server got only about
+    one client a minute. Linked directors now report ``not-served`` after six such clients in a row.
+  - >-
     agent - a master that had lost most of its real servers sent all clients to the rest, although a linked backup reached them
     all. It now yields to that backup.
   - >-

@@ -63,7 +63,7 @@ def select_clients(connections: Iterable[Connection], vip: str, port: int) -> li
 
 def judge_server(connections: Iterable[Connection], server: Destination) -> Clients:
     """Return what the connections of a service show about one of its servers."""
-    states = Counter(connection.state for connection in _select_server(connections, server))
+    states = Counter(connection.state for connection in select_server(connections, server))
     complete = sum(states[state] for state in _COMPLETE)
     # With NAT, CLOSE may also be the server's refusal. Either way a response has passed.
     if states[STUCK_STATE] >= MIN_STUCK * max(1, complete + states["CLOSE"]):
@@ -88,7 +88,7 @@ def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Desti
     A SYN flood hits all servers. is_sticky: that of a single source does not, so several sources must be stuck.
     """
     for server in servers:
-        own = _select_server(connections, server)
+        own = select_server(connections, server)
         if any(connection.state != STUCK_STATE for connection in own):
             continue
         if count_stuck_clients(own, is_sticky=is_sticky) >= MIN_STUCK:
@@ -97,7 +97,8 @@ def find_stuck_server(connections: Sequence[Connection], servers: Sequence[Desti
     return ""
 
 
-def _select_server(connections: Iterable[Connection], server: Destination) -> list[Connection]:
+def select_server(connections: Iterable[Connection], server: Destination) -> list[Connection]:
+    """Select the connections to one server."""
     own = [connection for connection in connections if connection.destination == server.address]
     if server.forward is Forward.MASQ and server.port:
         return [connection for connection in own if connection.destination_port == server.port]

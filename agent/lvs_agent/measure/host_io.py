@@ -25,7 +25,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.guessed_port im
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import Forward, Tunnel
-from . import clients, failures
+from . import clients, failures, streaks
 from .messages import Result
 from .plan import describe_pool, plan_probes
 from .record import Answers, Failure, Questions
@@ -54,10 +54,11 @@ class Prober:
         self._links_expire_at = 0.0
         self._samples: dict[tuple[str, str], clients.Sample] = {}
         """The last look at the connections, by sender and probe."""
+        self._streaks: dict[tuple[str, str], streaks.Streaks] = {}
 
     def forget_addresses(self) -> None:
         """Read them before the next request, because VIPs have moved."""
-        self._samples = {}
+        self._samples, self._streaks = {}, {}
         self._links_expire_at = 0.0
 
     def read_pools(self, names: Iterable[str]) -> dict[str, Pool]:
@@ -102,6 +103,7 @@ class Prober:
         answers = Answers({}, {}, {}, direct_results)
         for name, pool in pools.items():
             probe = probes[name]
+            stuck_server = self._find_stuck_server(sender, name, pool, new[name])
             since_fault = new[name] if name in questions.failing else []
             if result := questions.failed.get(name):
                 failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault)
@@ -110,12 +112,22 @@ class Prober:
                 answers.failures[name] = failures.describe_server_failure(probe, pool, measurement, links, since_fault)
             elif name in questions.watched:
                 answers.clients[name] = failures.judge_clients(probe, pool, since_fault, needs_all=True)
-            elif probe.target["protocol"] == "TCP":
-                own = clients.select_clients(new[name], probe.target["address"], probe.target["port"])
-                if server := clients.find_stuck_server(own, pool.servers, is_sticky=probe.is_sticky):
-                    answers.stuck_servers[name] = server
+            elif stuck_server:
+                answers.stuck_servers[name] = stuck_server
         self._find_allow_lists(answers.failures, pools, {name: new[name] for name in questions.failing if name in new})
         return answers
+
+    def _find_stuck_server(self, sender: str, name: str, pool: Pool, new: Sequence[Connection]) -> str:
+        """Return the address of a server to which no client can connect, or ''. Each look extends the streaks."""
+        probe, sample = self.plan.probes[name], self._samples.get((sender, name))
+        if probe.target["protocol"] != "TCP" or sample is None:
+            return ""
+        own = clients.select_clients(new, probe.target["address"], probe.target["port"])
+        before = self._streaks.get((sender, name), {})
+        after = streaks.extend_streaks(before, sample.connections, own, pool.servers, is_sticky=probe.is_sticky)
+        self._streaks[sender, name] = after
+        in_one_round = clients.find_stuck_server(own, pool.servers, is_sticky=probe.is_sticky)
+        return in_one_round or streaks.find_long_streak(after)
 
     def _find_allow_lists(
         self, failed: dict[str, Failure], pools: Mapping[str, Pool], new: Mapping[str, list[Connection]]

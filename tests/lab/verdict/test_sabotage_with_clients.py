@@ -18,7 +18,7 @@ from plays import VIPS
 from routed_site import RECOMMENDED, SERVICES, Site
 from sabotage import CASES, YIELDS, apply
 
-pytestmark = pytest.mark.uml(limit=1200, mem="1200M")
+pytestmark = pytest.mark.uml(limit=1800, mem="1200M")
 
 SITES, WATCH_TIME, INTERVAL = 4, 100, 0.2
 UNSEEN = ("master-drops-the-clients", "router-neighbour-entry")
@@ -35,6 +35,17 @@ AVOIDED = (
     "listener-on-its-own-address-DR",
 )
 """One server completes no handshake at the VIP, so the master ends the outage by giving it weight 0."""
+STREAKS = (
+    "server-bypasses-gateway-NAT",
+    "master-rule-NAT",
+    "server-default-route-DR",
+    "server-ttl-NAT",
+    "neighbour-gateway-NAT",
+    "neighbour-router-IPv6-DR",
+    "server-route-to-the-clients",
+)
+"""The responses of one server get lost. wlc gives it one client a minute, and six in a row have to fail."""
+STREAK_TIME = 480
 
 
 class Trial(NamedTuple):
@@ -60,7 +71,7 @@ def try_case(number, name):
         assert wait(lambda: is_probed(site, service), 60, 2) is not None
         apply(site, name, is_repair=False)
         began, requests, critical = time.monotonic(), [], []
-        while not critical and time.monotonic() < began + WATCH_TIME:
+        while not critical and time.monotonic() < began + (STREAK_TIME if name in STREAKS else WATCH_TIME):
             for _request in range(10):
                 requests.append(clients.submit(site.request, service))
                 time.sleep(INTERVAL)

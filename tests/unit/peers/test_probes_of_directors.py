@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import random
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -380,6 +381,49 @@ def test_a_server_that_fails_only_clients_is_found_by_their_handshakes(pair, oth
     assert pair.stays(expected, 100)
     pair.clients = {}
     assert pair.after(30) == QUIET
+
+
+class LeastConnections:
+    """The connection table of wlc with short requests. Rates are per second, and a scanner completes no handshake."""
+
+    def __init__(self, pair, clients, scanners=0.0):
+        self.pair, self.clients, self.scanners, self.broken = pair, clients, scanners, ""
+        self._random, self._entries, self._time = random.Random(1), [], pair.loop.now()
+        self._ports = itertools.cycle(range(1024, SOURCE_PORTS[0]))
+
+    def sample(self, _keys):
+        rate = self.clients + self.scanners
+        while self._time < self.pair.loop.now():
+            self._time += self._random.expovariate(rate)
+            self._entries = [(end, entry) for end, entry in self._entries if end > self._time]
+            server = min((R1, R2), key=self._weigh)
+            is_stuck = server == self.broken or self._random.random() < self.scanners / rate
+            entry = connect(next(self._ports), server, "SYN_RECV" if is_stuck else "FIN_WAIT")
+            self._entries.append((self._time + (60 if is_stuck else 120), entry))
+        return [entry for _end, entry in self._entries]
+
+    def _weigh(self, server):
+        return sum(256 if entry.state == "SYN_RECV" else 1 for _, entry in self._entries if entry.destination == server)
+
+
+@pytest.mark.parametrize("rate", [0.5, 2])
+def test_a_server_that_wlc_avoids_is_found_by_its_rare_clients(pair, monkeypatch, rate):
+    table = LeastConnections(pair, rate)
+    monkeypatch.setattr(host_io, "sample_connections", table.sample)
+    assert pair.start().after(120) == QUIET
+    table.broken = R2
+    assert pair.after(400) == ALARM
+    assert pair.stays(ALARM, 200)
+    table.broken = ""
+    assert pair.after(100) == QUIET
+    assert pair.stays(QUIET, 200)
+
+
+@pytest.mark.parametrize(("rate", "scanners"), [(0.1, 0.015), (0.3, 0.02), (0.02, 0.02), (0.2, 0.05)])
+def test_scanners_that_divert_the_clients_of_wlc_raise_no_alarm(pair, monkeypatch, rate, scanners):
+    monkeypatch.setattr(host_io, "sample_connections", LeastConnections(pair, rate, scanners).sample)
+    pair.start()
+    assert all(pair.after(20) == QUIET for _look in range(540))
 
 
 def test_a_server_that_stalls_does_not_end_an_alarm(pair):
