@@ -224,7 +224,6 @@ tiers:
   tests/unit/convert/test_proof.py: {test_each_director_keeps_its_meaning_or_the_difference_is_reported: ci}
   tests/unit/docs/test_bench_page.py: ci
   tests/unit/incident/test_incident_page.py: {test_a_hundred_thousand_events: all}
-  tests/unit/peers/test_probes_of_directors.py: {test_scanners_*: ci}
   tests/unit/plugin_utils/test_agent_archive.py: {test_nothing_that_the_agent_imports_*: ci}
   tests/unit/plugin_utils/test_misplaced_secrets.py: {"test_every_shape_*": all}
   tests/unit/plugin_utils/test_yaml_help.py: {test_every_proposal_is_accepted: ci, test_the_key_that_is_proposed_*: ci}

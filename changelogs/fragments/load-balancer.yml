@@ -34,7 +34,7 @@ bugfixes:
     service with ``redispatch``, as in the short form, it now gets weight 0 until it is repaired (``path-broken``).
   - >-
     agent - with ``wlc``, the status stayed green while the responses of one server got lost, because that server got only about
-    one client a minute. Linked directors now report ``not-served`` after six such clients in a row.
+    one client a minute. Linked directors now report ``not-served`` after about six minutes.
   - >-
     agent - a master that had lost most of its real servers sent all clients to the rest, although a linked backup reached them
     all. It now yields to that backup.

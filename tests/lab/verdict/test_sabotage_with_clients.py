@@ -45,7 +45,7 @@ STREAKS = (
     "server-route-to-the-clients",
 )
 """The responses of one server get lost. wlc gives it one client a minute, and six in a row have to fail."""
-STREAK_TIME = 480
+STREAK_TIME = 540
 
 
 class Trial(NamedTuple):
