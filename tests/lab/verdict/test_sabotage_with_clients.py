@@ -76,6 +76,8 @@ def try_case(number, name):
                 requests.append(clients.submit(site.request, service))
                 time.sleep(INTERVAL)
             critical = site.list_critical("d1")
+        if critical not in ([], ["not-served"]):
+            print(site.locate("d1", "log").read_text())
         seconds, warnings = time.monotonic() - began, site.list_problems("d1", "warning")
         return Trial(critical, warnings, seconds, [request.result() for request in requests])
 
@@ -97,4 +99,5 @@ def test_the_master_is_critical_exactly_when_it_can_see_clients_fail(trials, nam
     if name in AVOIDED:
         assert "path-broken" in trial.warnings
         assert all(trial.served[len(trial.served) // 2 :])
-    assert bool(trial.critical) == (CASES[name].fails and name not in UNSEEN + AVOIDED)
+    is_reported = CASES[name].fails and name not in UNSEEN + AVOIDED
+    assert trial.critical == (["forwarding-off" if name in YIELDS else "not-served"] if is_reported else [])
