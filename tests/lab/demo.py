@@ -19,6 +19,7 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -26,7 +27,7 @@ ROOT = HERE.parents[1]
 sys.path[:0] = [str(HERE / "support"), str(HERE / "hosts"), str(HERE / "demo")]
 
 from cluster import Cluster, LabError  # noqa: E402
-from netns import Poller, get, wait  # noqa: E402
+from netns import Poller, connect, fetch_page, wait  # noqa: E402
 from screen import Screen  # noqa: E402
 
 FOLDER = ROOT / ".cache" / "demo"
@@ -35,6 +36,7 @@ REAL = {"r1": "192.168.140.137", "r2": "192.168.140.139"}
 RECAP = re.compile(r"^(\w+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 TTL = 1500  # s
 REQUESTS = 40
+REQUEST_LIMIT = 2  # s
 PLAY_LIMIT = 300  # s
 SETTLE_LIMIT = 30  # s from a play's end to a master with a full table
 GONE_LIMIT = 25  # s: two failed checks and a slow machine
@@ -92,9 +94,22 @@ class Demo:
         """How many real servers a director sends to."""
         return sum(weight > 0 for weight in self.table(name).values())
 
-    def ask(self, count: int = REQUESTS) -> Counter[str]:
-        """Who answered that many requests to the VIP, each on a connection of its own."""
-        return Counter(get(VIP) or "nobody" for _ in range(count))
+    def ask(self) -> Counter[str]:
+        """Count which server responds to each of REQUESTS clients.
+
+        All connect before the first one asks. wlc would give clients that come one by one to the same server, for as long
+        as the other has an open connection, such as one that the power cut has left behind.
+        """
+        answers: Counter[str] = Counter()
+        with ExitStack() as stack:
+            connections = []
+            for _ in range(REQUESTS):
+                with suppress(OSError):
+                    connections.append(stack.enter_context(connect(VIP, 80, REQUEST_LIMIT)))
+            for connection in connections:
+                with suppress(OSError):
+                    answers[fetch_page(connection) or "nobody"] += 1
+        return answers + Counter(nobody=REQUESTS - sum(answers.values()))
 
 
 def task(log: Path) -> str:
@@ -148,7 +163,6 @@ def add_persistence(demo: Demo) -> None:
     screen.line("play with persistence", f"{changes(counts)} in {took:.1f} s", good and only)
     wait(lambda: "persistent" in demo.on("d1", "ipvsadm -Ln"), SETTLE_LIMIT, 0.2)
     answers = demo.ask()
-    # wlc too can give all requests to one server, so the kernel must have bound the client.
     has_template = f"{CLIENT}:0 " in demo.on("d1", "ipvsadm -Lnc")
     is_sticky = has_template and len(answers) == 1 and set(answers) < set(REAL)
     screen.line(f"{REQUESTS} requests, persistence 50 s", spread(answers), is_sticky)

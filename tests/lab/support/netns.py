@@ -236,21 +236,23 @@ def connect(address: str, port: int, timeout: float, source_port: int = 0) -> so
     raise OSError(errno.EADDRINUSE, "all source ports are in use")
 
 
+def fetch_page(connection: socket.socket) -> str | None:
+    """Send one HTTP request on an open connection. Return the body, or None if the status is not 200."""
+    connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")
+    data = b""
+    while part := connection.recv(4096):
+        data += part
+    head, _, body = data.partition(b"\r\n\r\n")
+    return body.decode() if head.startswith(b"HTTP/1.1 200") else None
+
+
 def get(address: str, port: int = 80, timeout: float = 1.0, source_port: int = 0) -> str | None:
     """One HTTP request on a new connection: the body, or None when it failed."""
     try:
         with connect(address, port, timeout, source_port) as connection:
-            connection.sendall(b"GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n")
-            data = b""
-            while True:
-                part = connection.recv(4096)
-                if not part:
-                    break
-                data += part
+            return fetch_page(connection)
     except OSError:
         return None
-    head, _, body = data.partition(b"\r\n\r\n")
-    return body.decode() if head.startswith(b"HTTP/1.1 200") else None
 
 
 class Poller(threading.Thread):
