@@ -11,6 +11,7 @@ import time
 import pytest
 from cluster import Cluster
 from director_plays import VIP, Load, serve
+from netns import wait
 from topology import DEMO
 from transactions import RATE, Site
 
@@ -18,6 +19,7 @@ pytestmark = pytest.mark.hosts
 
 BLOCKED_PORT = 8080
 """The servers listen on it, and only the master's firewall drops it, where no rule of the verdict looks."""
+DELAY_LOOP = 60  # s, the default
 TYPOS = {
     "port": {"service_port": 81},
     "port-with-a-passing-check": {"service_port": 81, "service_check": {"connect_port": 80}},
@@ -108,5 +110,7 @@ def test_a_drained_server_is_not_left_alone_while_the_backup_is_dead(site):
     site.wait_for_holder("d1")
     site.cluster.kill("d2")
     site.directors = ["d1"]
-    site.cluster.ssh("d1", "lvs-agent drain 192.168.140.139")
+    # The drain is refused until the other server has had its first check.
+    drain = "lvs-agent drain 192.168.140.139"
+    assert wait(lambda: site.cluster.ssh("d1", drain, check=False).returncode == 0, 2 * DELAY_LOOP, 1) is not None
     assert "no server" in " ".join(reject(site, servers=["r2"]).split())
