@@ -20,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io impo
 from ansible_collections.lvs.cluster.plugins.module_utils.health import host_io
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table_io import read_table_text
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import SandboxError
@@ -96,6 +97,14 @@ def list_held_addresses() -> list[str]:
     """Return the addresses for which the host answers ARP."""
     links = [link for link in host_io.read_links().values() if link["kind"] == "ether"]
     return [address.partition("/")[0] for link in links for address in link["addresses"]]
+
+
+def has_unchecked_fault() -> bool:
+    """Return whether the agent avoids a server because its clients are stuck, although no check has taken it out."""
+    status = extract_status(ask_agent("status"))
+    checker = status.get("checker") if status else None
+    servers = [server for service in checker["services"] for server in service["servers"]] if checker else []
+    return any(server["alive"] and ServerReason.BROKEN_PATH.value in server.get("reasons", ()) for server in servers)
 
 
 def list_active_servers() -> set[tuple[str, str]]:

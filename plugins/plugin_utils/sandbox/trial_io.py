@@ -124,19 +124,27 @@ class Trial:
             self._away.add(victim)
             redundant = [target for target in cluster.targets if self._list_servers(target) != {victim}]
             self._await_recovery(kill, redundant, cluster.estimate_removal_time(), "server")
-            # wlc avoids a dead server while its handshakes are open, so served clients do not prove the check.
-            if not self._await_servers(before, all_active=False):
+            if not self._await_checks(partial(self._has_check_removed_one, before)):
                 raise self._explain([f"no check has taken {victim} out", f"  help: {_HELP['server']}"])
             self._begin(f"bring {victim} back")
             self._network.set_cables(victim, "up")
             self._away.remove(victim)
-            if not self._await_servers(before, all_active=True):
+            if not self._await_checks(partial(self._are_all_active, before)):
                 raise self._explain([f"{victim} gets no clients after its recovery"])
 
-    def _await_servers(self, servers: set[tuple[str, str, str]], *, all_active: bool) -> bool:
-        """Wait until all these servers get clients, or no longer all. Return whether that came in the checks' time."""
+    def _has_check_removed_one(self, servers: set[tuple[str, str, str]]) -> bool:
+        """Served clients or a weight of 0 prove no check, as wlc and the agent avoid a server with stuck clients."""
+        if self._are_all_active(servers):
+            return False
+        return not any(host.call(director_io.has_unchecked_fault) for host in self._directors.values())
+
+    def _are_all_active(self, servers: set[tuple[str, str, str]]) -> bool:
+        return self._list_active_servers() >= servers
+
+    def _await_checks(self, is_done: Callable[[], bool]) -> bool:
+        """Wait for a result of the health checks. Return whether it came in their time."""
         deadline = time.monotonic() + self._cluster.estimate_removal_time() + _MARGIN
-        while (self._list_active_servers() >= servers) != all_active:
+        while not is_done():
             if time.monotonic() > deadline:
                 return False
             time.sleep(0.5)

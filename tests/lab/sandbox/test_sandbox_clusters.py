@@ -29,7 +29,8 @@ def test_the_examples_of_other_services_pass(tmp_path):
     examples = [
         write_out(block["lvs_cluster"]) for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block
     ]
-    https, database, dns, group, ipv6 = examples
+    https, database, _mysql, _mongodb, dns, group, ipv6 = examples  # the databases share a VIP
+    project.variables["vault_check_password"] = "made-up"
     project.cluster.clear()
     project.cluster["vrrp_instances"] = [example["vrrp_instances"][0] for example in (https, database, dns, ipv6)]
     project.cluster["virtual_servers"] = [service for example in examples for service in example["virtual_servers"]]
@@ -43,7 +44,8 @@ def test_the_examples_of_other_services_pass(tmp_path):
     assert project.run() == 0
     for service in ("TCP 192.0.2.80:443", "UDP 192.0.2.53:53", "TCP 192.0.2.53:80", "TCP [2001:db8::80]:80"):
         assert f"{service}: served by r1, r2" in project.output
-    assert "TCP 192.0.2.54:5432: served by r" in project.output
+    for port in (5432, 3306, 27017):
+        assert f"TCP 192.0.2.54:{port}: served by r" in project.output
 
 
 def test_the_example_of_a_dns_pool_passes(tmp_path):
