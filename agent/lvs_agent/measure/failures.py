@@ -37,6 +37,9 @@ if TYPE_CHECKING:
     from .messages import Result
     from .plan import Pool, Probe
 
+ENTRY_LIFETIME = 10.0
+"""Seconds for which IPVS keeps the entry of a probe after its reset."""
+
 
 def describe_failure(
     probe: Probe,
@@ -45,8 +48,12 @@ def describe_failure(
     links: Mapping[str, Link],
     firewall: Sequence[ruleset.Table] | None,
     new: Sequence[Connection],
+    age: float = 0.0,
 ) -> Failure:
-    """Describe requests through the master. firewall None: it cannot be read. new: connections since the last look."""
+    """Describe requests through the master.
+
+    firewall None: it cannot be read. new: the connections since the last look. age: of the requests at this look.
+    """
     source = result.source.partition("/")[0]
     text = _format_failure(result.sent, result.served, source, result.detail)
     if probe.key is None and result.outcome != NO_MASTER and probe.target["port"]:
@@ -56,8 +63,10 @@ def describe_failure(
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
         network = "a network that passes no ARP between the directors"
         return Failure(text, Facts(NO_MASTER, Symptom(), unseen_filter=network, may_be_disconnected=is_elsewhere))
+    # Requests without an entry were dropped before IPVS, unless it has expired. Then they may have gone to any server.
+    may_have_expired = age >= ENTRY_LIFETIME and not _list_probed_servers(probe, new)
     facts = _make_facts(probe, result.outcome, result.symptom, result.detail, is_partial=bool(result.served))._replace(
-        clients=judge_clients(probe, pool, new, needs_all=bool(result.served)),
+        clients=judge_clients(probe, pool, new, needs_all=bool(result.served) or may_have_expired),
         servers=tuple(_describe_server(probe, server, links) for server in pool.servers),
     )
     if firewall is None:
@@ -104,7 +113,7 @@ def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_
         return Clients.STUCK
     if needs_all:
         return Clients.SERVED if seen == {Clients.SERVED} else Clients.UNKNOWN
-    # With persistence or hashing, requests reach one server. The clients of the others say nothing about it.
+    # A scheduler may send all requests to one server. The clients of the others say nothing about it.
     if reached := _list_probed_servers(probe, new):
         seen = {clients.judge_server(own, server) for server in pool.servers if server.address in reached}
     return Clients.SERVED if Clients.SERVED in seen else Clients.UNKNOWN

@@ -86,6 +86,7 @@ class Prober:
 
     def examine(self, sender: str, questions: Questions) -> Answers:
         """As a master, ask the servers, and look at the firewall and the clients. Raises host_io.ProbeError."""
+        began = time.monotonic() - questions.age
         probes, links = self.plan.probes, self._read_links()
         paths = []
         for name, servers in questions.servers.items():
@@ -97,6 +98,7 @@ class Prober:
         at_servers = {one["service"]: one for one in servers_io.select_failing(groups)}
         pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
         new = self._list_new_connections(sender, pools)
+        age = time.monotonic() - began
         firewall = host_io.read_firewall() if questions.failed else None
 
         direct_results = [(one["service"], make_result(one)) for one in itertools.chain(*groups)]
@@ -106,7 +108,7 @@ class Prober:
             stuck_server = self._find_stuck_server(sender, name, pool, new[name])
             since_fault = new[name] if name in questions.failing else []
             if result := questions.failed.get(name):
-                failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault)
+                failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault, age)
                 answers.failures[name] = add_other_port(failure, probe, firewall)
             elif measurement := at_servers.get(name):
                 answers.failures[name] = failures.describe_server_failure(probe, pool, measurement, links, since_fault)

@@ -44,6 +44,8 @@ class Questions(NamedTuple):
     """Probes that were failing before this round. The clients of others may have connected before the fault."""
     rate_limited: Collection[str]
     """Probes whose servers get only a handshake, because a request could make the master's next health check fail."""
+    age: float
+    """Seconds since the round began."""
 
 
 class Answers(NamedTuple):

@@ -162,8 +162,9 @@ class Rounds:
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
         if failed or servers or watched:
-            rate_limited = self._rate_limits.list_limited(self._loop.now())
-            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, rate_limited)
+            now = self._loop.now()
+            rate_limited = self._rate_limits.list_limited(now)
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, rate_limited, now - self._began)
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
             self._record(Answers({}, {}, {}, []))

@@ -85,7 +85,9 @@ class TcpConnection:
     def abort(self) -> list[Segment]:
         """Reset the connection, so that the director and the server forget it soon."""
         if not self.dialogue.is_connected:
-            return [self._make_segment(RST, 1)]
+            # IPVS ignores a reset in the handshake until it has seen a FIN. It would count an active connection for a
+            # minute, so wlc would keep from a silent server the very clients that can show whether it works.
+            return [self._make_segment(FIN | ACK, 1), self._make_segment(RST, 1)]
         # A reset needs the exact number (RFC 5961, 3.2), and the last segment may or may not have arrived.
         offsets = {0, len(self._unacknowledged) + self.dialogue.closes_at_once}
         return [self._make_segment(RST | ACK, offset) for offset in sorted(offsets)]

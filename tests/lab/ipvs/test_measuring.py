@@ -174,3 +174,16 @@ def test_servers_that_serve_only_clients_give_no_alarm_until_clients_fail(site):
         assert list_subjects(site, "d2", "not-served") == []
         with broken(site, ip("r1", "rule", f"pref 1 from {DR} blackhole")):
             assert wait(lambda: site.list_critical("d2") == ["not-served"], 60, 2) is not None
+
+
+def test_unanswered_probes_do_not_count_as_active_connections(site):
+    """wlc would give their server no clients, and only those can show that it merely refuses the directors."""
+
+    def list_states():
+        rows = [line.split() for line in site.hosts["d1"].run("ipvsadm", "-Lnc").splitlines()[2:]]
+        return {(row[4], row[2]) for row in rows if row[3].startswith("10.9.0.2:") and row[5] == "10.9.1.12:80"}
+
+    ended = {(f"{vip}:80", "CLOSE") for vip in (NAT, DR, TUN)}
+    with broken(site, rule("r2", "INPUT -s 10.9.0.2 -j DROP")):
+        assert wait(lambda: (f"{DR}:80", "SYN_RECV") in list_states(), 90, 0.3) is not None
+        assert wait(lambda: list_states() == ended, 60, 0.3) is not None, list_states()

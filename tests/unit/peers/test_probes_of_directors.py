@@ -57,9 +57,8 @@ class Pair:
         self.loop, self.master, self.is_linked = LoneLoop(), "d1", True
         self.outcome, self.rule, self.persistence, self.clients, self.probed_server = SERVED, "", 0, {}, ""
         self.servers = [Destination(address, 80, Forward.DR, 1) for address in (R1, R2)]
-        self.sent, self.streams, self.directors = [], {}, {}
-        self.scheduler, self.direct_outcomes = "rr", {}
-        self.sent_directly = []
+        self.sent, self.sent_directly, self.streams, self.directors = [], [], {}, {}
+        self.scheduler, self.direct_outcomes, self.round_time = "rr", {}, 5
         self._numbers = itertools.count(1)
 
     def start(self, **options):
@@ -94,9 +93,9 @@ class Pair:
         self.loop.wake(object(), self.loop.now() + seconds, lambda _now: function())
 
     def run(self, work, done):
-        """As a Worker. Lost requests take five seconds."""
+        """As a Worker. Lost requests take `round_time`."""
         batches, result = len(self.sent), work()
-        self.later(5 if len(self.sent) > batches and self.outcome is LOST else 0.1, lambda: done(result))
+        self.later(self.round_time if len(self.sent) > batches and self.outcome is LOST else 0.1, lambda: done(result))
 
     def measure(self, targets, *_options):
         batches = self.sent_directly if is_direct(targets[0]) else self.sent
@@ -121,7 +120,7 @@ class Pair:
     def sample(self, _keys):
         rows = [connect(next(self._numbers), *client) for client in self.clients.items() for _ in range(5)]
         if self.probed_server:
-            rows += [connect(SOURCE_PORTS[next(self._numbers)], self.probed_server, "SYN_RECV") for _ in range(5)]
+            rows += [connect(SOURCE_PORTS[next(self._numbers)], self.probed_server, "CLOSE") for _ in range(5)]
         return rows
 
     def use(self, method):
@@ -218,6 +217,9 @@ def test_a_position_that_was_never_served_says_nothing_until_clients_are_stuck(p
         ({"rule": f"-A INPUT -d {VIP}/32 -j DROP"}, ALARM),
         ({"clients": {R1: "FIN_WAIT"}}, QUIET),
         ({"clients": {R1: "FIN_WAIT"}, "probed_server": R2}, ALARM),
+        ({"clients": {R1: "FIN_WAIT"}, "round_time": 12}, ALARM),
+        ({"clients": {R1: "FIN_WAIT"}, "round_time": 12, "probed_server": R1}, QUIET),
+        ({"clients": {R1: "FIN_WAIT", R2: "FIN_WAIT"}, "round_time": 12}, QUIET),
         ({"clients": {R1: "FIN_WAIT"}, "outcome": Outcome("bad-response", "nonsense", status=500)}, ALARM),
         ({"clients": {R1: "ESTABLISHED"}, "outcome": Outcome("timeout", "no response after the handshake")}, ALARM),
         ({"outcome": Outcome("not-measured", "is one of the real servers")}, QUIET),
