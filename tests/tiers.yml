@@ -353,6 +353,7 @@ tiers:
   tests/lab/ipvs/test_large_pool.py: all
   tests/lab/ipvs/test_paused_master.py: all
   tests/lab/ipvs/test_measuring.py: all
+  tests/lab/ipvs/test_late_servers.py: all
   tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci}
   tests/lab/ipvs/test_postgresql.py: all
   tests/lab/ipvs/test_probe_examples.py: all

@@ -73,3 +73,6 @@ bugfixes:
     agent - ``prove`` advised ``HTTP_GET`` for servers that have one.
   - >-
     director - a play now warns that the engine keepalived ignores ``active_active``.
+  - >-
+    agent - with TUN, a connection could hang after a failover or the return of the master if the new master had copied it
+    before its server passed the checks there, as after each start with a database.

@@ -50,6 +50,7 @@ from .problems import list_problems
 from .quorums import report_quorums
 from .resets_io import Resets
 from .service_rules_io import list_missing_rules
+from .tunnel_entries_io import TunnelEntries
 from .udp_flows_io import UdpFlows
 
 if TYPE_CHECKING:
@@ -207,6 +208,7 @@ def run(
     resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
+    TunnelEntries(checker)
     for watch in (PathWatch, LevelWatch, PauseWatch):
         watch(checker)
     Supervision(loop, scripts, checker.pools.notices.notifier)

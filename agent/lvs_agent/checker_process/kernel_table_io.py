@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import logging
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from socket import IPPROTO_UDP
 from typing import TYPE_CHECKING, Callable
 
@@ -52,6 +52,8 @@ class KernelTable:
         """Called with the error when the table cannot be accessed, and with '' when it can."""
         self.removal_observers: list[Callable[[Removals], None]] = []
         """Called before destinations leave services that stay."""
+        self.addition_observers: list[Callable[[Sequence[Change]], None]] = []
+        """Called with the changes that add destinations, after they were sent."""
         self._reported: str | None = None
         self.to_remove: set[ServiceKey] = set()
         """Services that only an earlier configuration has, until the kernel has removed them."""
@@ -123,6 +125,14 @@ class KernelTable:
                 lines = stack.enter_context(open(CONNECTIONS, encoding="ascii", errors="replace"))
             yield from connections.read(lines)
 
+    def list_connections_without_gaps(self) -> Iterator[list[connections.Connection]]:
+        """Read them in pieces and twice as slowly, but miss none while others expire. Raises OSError and ValueError."""
+        with contextlib.ExitStack() as stack:
+            with inside(self._namespace()):
+                files = [stack.enter_context(open(CONNECTIONS, "rb", buffering=0)) for _each in range(2)]
+            for lines in connections.read_in_pieces(files):
+                yield list(connections.read(lines))
+
     def read_stats(self, keys: Container[ServiceKey]) -> tuple[ServiceStats, ...] | None:
         """The counters of these services; None if the table cannot be accessed."""
         try:
@@ -155,6 +165,9 @@ class KernelTable:
         self.counters["changes"] += len(changes) - len(failures)
         self.counters["refused"] += len(failures)
         self.counters["added"] += _count_additions(changes) - _count_additions(failure.change for failure in failures)
+        if additions := [change for change in changes if change.verb is Verb.NEW_DEST]:
+            for observe in self.addition_observers:
+                observe(additions)
         return len(changes) - len(failures)
 
     def dump(self, keys: list[ServiceKey] | None = None) -> Table | None:

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Repairs the tunnelled connections that the sync daemon has brought before their server was in this director's table.
+
+The kernel keeps such an entry without a destination, and after a failover drops its packets, because the tunnel's type
+is stored in the destination (__ip_vs_get_out_rt in ip_vs_xmit.c). NAT and DR need none. Any further record binds the
+entry to its server, but the master sends none for an idle connection. So this director sends itself one.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from .. import slices
+from ..ipvs import sync, transfer
+from ..ipvs.stats import STATE_BACKUP
+from ..ipvs.sync_interface_io import open_local_sender
+from ..ipvs.table import Forward
+from ..system.namespaces_io import inside
+from .udp_flows_io import REST_FACTOR
+
+if TYPE_CHECKING:
+    from ..ipvs.diff import Change
+    from ..ipvs.stats import Daemon
+    from ..ipvs.table import ServiceKey
+    from .checker import Checker
+
+log = logging.getLogger("checker")
+
+_LASTING_STATES = ("ESTABLISHED", "UDP")
+
+
+class TunnelEntries:
+    """Reads the kernel's connections once after TUN servers have been added while a backup daemon runs."""
+
+    def __init__(self, checker: Checker) -> None:
+        self._checker, self._loop = checker, checker.loop
+        self._added: set[tuple[ServiceKey, str]] = set()
+        """The services and addresses of the servers that wait for the next search."""
+        self._is_busy = False
+        """A search is planned or running, or the rest after it is not over."""
+        checker.table.addition_observers.append(self._note_additions)
+
+    def _note_additions(self, changes: Sequence[Change]) -> None:
+        if self._find_daemon() is None:
+            return
+        for change in changes:
+            if change.destination is not None and change.destination.forward is Forward.TUN:
+                self._added.add((change.service.key, change.destination.address))
+        if self._added and not self._is_busy:
+            self._is_busy = True
+            self._loop.wake(self, self._loop.now(), self._begin_search)
+
+    def _find_daemon(self) -> Daemon | None:
+        return next((daemon for daemon in self._checker.settings.sync.running if daemon.state == STATE_BACKUP), None)
+
+    def _begin_search(self, now: float) -> None:
+        added, self._added = self._added, set()
+        self._is_busy = bool(added)
+        if added:
+            slices.work(self._loop, self, self._search(added), lambda: self._rest(now))
+
+    def _rest(self, began: float) -> None:
+        now = self._loop.now()
+        self._loop.wake(self, now + REST_FACTOR * (now - began), self._begin_search)
+
+    def _search(self, added: set[tuple[ServiceKey, str]]) -> Iterator[bool]:
+        try:
+            if daemon := self._find_daemon():
+                yield from self._bind_entries(daemon, added)
+        except (OSError, ValueError) as error:
+            log.warning("the connections of a new TUN server may not survive a failover: %s", error)
+
+    def _bind_entries(self, daemon: Daemon, added: set[tuple[ServiceKey, str]]) -> Iterator[bool]:
+        kernel, servers = self._checker.table, {address for _key, address in added}
+        ways = transfer.Ways(kernel.dump(list({key for key, _address in added})) or {})
+        with inside(self._checker.document.net_namespace_ipvs):
+            sender, place = open_local_sender(daemon)
+        with sender:
+            for piece in kernel.list_connections_without_gaps():
+                entries = [entry for entry in piece if entry.destination in servers and entry.state in _LASTING_STATES]
+                for datagram in sync.datagrams(daemon.syncid, transfer.records(entries, ways), daemon.maxlen):
+                    sender.sendto(datagram, place)
+                yield bool(entries)  # the daemon gets time to empty its buffer
