@@ -111,12 +111,13 @@ def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_
     seen = {clients.judge_server(own, server) for server in pool.servers}
     if Clients.STUCK in seen:
         return Clients.STUCK
-    if needs_all:
-        return Clients.SERVED if seen == {Clients.SERVED} else Clients.UNKNOWN
-    # A scheduler may send all requests to one server. The clients of the others say nothing about it.
-    if reached := _list_probed_servers(probe, new):
+    if not needs_all:
+        reached = _list_probed_servers(probe, new)
+        if not reached:
+            return Clients.SERVED if Clients.SERVED in seen else Clients.UNKNOWN
+        # The failed requests may have gone to any one of these. The clients of the others say nothing about it.
         seen = {clients.judge_server(own, server) for server in pool.servers if server.address in reached}
-    return Clients.SERVED if Clients.SERVED in seen else Clients.UNKNOWN
+    return Clients.SERVED if seen == {Clients.SERVED} else Clients.UNKNOWN
 
 
 def _list_probed_servers(probe: Probe, connections: Sequence[Connection]) -> set[str]:

@@ -107,11 +107,13 @@ class Prober:
             probe = probes[name]
             stuck_server = self._find_stuck_server(sender, name, pool, new[name])
             since_fault = new[name] if name in questions.failing else []
+            failure = None
             if result := questions.failed.get(name):
                 failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault, age)
+            if name in at_servers and (failure is None or failure.facts.clients is not Clients.STUCK):
+                failure = failures.describe_server_failure(probe, pool, at_servers[name], links, since_fault)
+            if failure:
                 answers.failures[name] = add_other_port(failure, probe, firewall)
-            elif measurement := at_servers.get(name):
-                answers.failures[name] = failures.describe_server_failure(probe, pool, measurement, links, since_fault)
             elif name in questions.watched:
                 answers.clients[name] = failures.judge_clients(probe, pool, since_fault, needs_all=True)
             elif stuck_server:

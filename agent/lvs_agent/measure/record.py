@@ -37,7 +37,7 @@ class Questions(NamedTuple):
     failed: Mapping[str, Result]
     """Requests through the master that need their facts."""
     servers: Mapping[str, Sequence[Destination]]
-    """The servers to ask directly, where no request through the master has failed."""
+    """The servers to ask directly."""
     watched: Collection[str]
     """Probes that cannot tell, and whose clients may."""
     failing: Collection[str]

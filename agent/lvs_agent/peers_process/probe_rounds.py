@@ -9,6 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks, History
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NO_MASTER
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..measure.messages import MAX_PROBES, Probing
@@ -157,7 +158,7 @@ class Rounds:
     def _examine(self, failed: dict[str, Result]) -> None:
         servers = {}
         for name, pool in self._pools.items():
-            if name not in failed and len(pool.servers) > 1:
+            if len(pool.servers) > 1 and (name not in failed or self._looks_kept_out(name, failed[name])):
                 servers[name] = self._choose_servers(name, pool.servers)
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
@@ -168,6 +169,11 @@ class Rounds:
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
             self._record(Answers({}, {}, {}, []))
+
+    def _looks_kept_out(self, name: str, result: Result) -> bool:
+        """Return whether the servers seem to admit only clients. But all requests may have met one broken server."""
+        is_silent = not result.served and not result.symptom.has_connected and result.outcome != NO_MASTER
+        return is_silent and self.records[name].history is History.NEVER_PASSED
 
     def _choose_servers(self, name: str, servers: Sequence[Destination]) -> Sequence[Destination]:
         """The servers of a large pool take turns. After a failure, the same ones are asked again."""

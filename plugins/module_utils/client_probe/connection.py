@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from .packets import ACK, FIN, PSH, RST, SEGMENT_SIZE, SYN, Segment
+from .records import HALF_OPEN
 
 if TYPE_CHECKING:
     from .dialogue import Dialogue
@@ -84,10 +85,11 @@ class TcpConnection:
 
     def abort(self) -> list[Segment]:
         """Reset the connection, so that the director and the server forget it soon."""
-        if not self.dialogue.is_connected:
+        if not self.dialogue.is_connected or self.dialogue.request["kind"] == HALF_OPEN:
             # IPVS ignores a reset in the handshake until it has seen a FIN. It would count an active connection for a
-            # minute, so wlc would keep from a silent server the very clients that can show whether it works.
-            return [self._make_segment(FIN | ACK, 1), self._make_segment(RST, 1)]
+            # minute, and wlc would steer clients by that. The FIN acknowledges nothing, so it completes no handshake.
+            after_syn = self._oldest if self.dialogue.is_connected else (self._oldest + 1) % _SEQUENCE_SPACE
+            return [Segment(flags=flags, sequence=after_syn) for flags in (FIN | ACK, RST)]
         # A reset needs the exact number (RFC 5961, 3.2), and the last segment may or may not have arrived.
         offsets = {0, len(self._unacknowledged) + self.dialogue.closes_at_once}
         return [self._make_segment(RST | ACK, offset) for offset in sorted(offsets)]

@@ -119,8 +119,8 @@ class Pair:
 
     def sample(self, _keys):
         rows = [connect(next(self._numbers), *client) for client in self.clients.items() for _ in range(5)]
-        if self.probed_server:
-            rows += [connect(SOURCE_PORTS[next(self._numbers)], self.probed_server, "CLOSE") for _ in range(5)]
+        for server in self.probed_server.split():
+            rows += [connect(SOURCE_PORTS[next(self._numbers)], server, "CLOSE") for _ in range(5)]
         return rows
 
     def use(self, method):
@@ -217,9 +217,6 @@ def test_a_position_that_was_never_served_says_nothing_until_clients_are_stuck(p
         ({"rule": f"-A INPUT -d {VIP}/32 -j DROP"}, ALARM),
         ({"clients": {R1: "FIN_WAIT"}}, QUIET),
         ({"clients": {R1: "FIN_WAIT"}, "probed_server": R2}, ALARM),
-        ({"clients": {R1: "FIN_WAIT"}, "round_time": 12}, ALARM),
-        ({"clients": {R1: "FIN_WAIT"}, "round_time": 12, "probed_server": R1}, QUIET),
-        ({"clients": {R1: "FIN_WAIT", R2: "FIN_WAIT"}, "round_time": 12}, QUIET),
         ({"clients": {R1: "FIN_WAIT"}, "outcome": Outcome("bad-response", "nonsense", status=500)}, ALARM),
         ({"clients": {R1: "ESTABLISHED"}, "outcome": Outcome("timeout", "no response after the handshake")}, ALARM),
         ({"outcome": Outcome("not-measured", "is one of the real servers")}, QUIET),
@@ -390,11 +387,3 @@ def test_a_server_that_stalls_does_not_end_an_alarm(pair):
     pair.after(60)
     pair.servers[0] = replace(pair.servers[0], upper=1)
     assert pair.stays(ALARM, 60)
-
-
-@pytest.mark.parametrize(("at_their_server", "expected"), [(LOST, QUIET), (SERVED, ALARM)])
-def test_clients_of_another_server_count_if_it_keeps_the_directors_out_too(pair, at_their_server, expected):
-    pair.start().after(20)
-    pair.outcome, pair.probed_server = LOST, R1
-    pair.clients, pair.direct_outcomes = {R2: "FIN_WAIT"}, {R1: LOST, R2: at_their_server}
-    assert pair.after(90) == expected
