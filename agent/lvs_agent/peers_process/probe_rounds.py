@@ -158,7 +158,7 @@ class Rounds:
     def _examine(self, failed: dict[str, Result]) -> None:
         servers = {}
         for name, pool in self._pools.items():
-            if len(pool.servers) > 1 and (name not in failed or self._looks_kept_out(name, failed[name])):
+            if len(pool.servers) > 1 and (name not in failed or self._may_be_one_server(name, failed[name])):
                 servers[name] = self._choose_servers(name, pool.servers)
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
@@ -170,10 +170,15 @@ class Rounds:
         else:
             self._record(Answers({}, {}, {}, []))
 
-    def _looks_kept_out(self, name: str, result: Result) -> bool:
-        """Return whether the servers seem to admit only clients. But all requests may have met one broken server."""
-        is_silent = not result.served and not result.symptom.has_connected and result.outcome != NO_MASTER
-        return is_silent and self.records[name].history is History.NEVER_PASSED
+    def _may_be_one_server(self, name: str, result: Result) -> bool:
+        """Return whether it matters for an excuse which servers refuse handshakes. Only direct requests show that.
+
+        If some requests fail, only that server's clients can excuse it. If all fail and none has ever passed, the
+        servers seem to admit only clients, but the scheduler may have sent every request to one that is broken.
+        """
+        if result.symptom.has_connected or result.outcome == NO_MASTER:
+            return False
+        return bool(result.served) or self.records[name].history is History.NEVER_PASSED
 
     def _choose_servers(self, name: str, servers: Sequence[Destination]) -> Sequence[Destination]:
         """The servers of a large pool take turns. After a failure, the same ones are asked again."""

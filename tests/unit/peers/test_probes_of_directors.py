@@ -100,9 +100,9 @@ class Pair:
     def measure(self, targets, *_options):
         batches = self.sent_directly if is_direct(targets[0]) else self.sent
         batches.append(targets)
-        return [summarize(target, "192.0.2.2/24", [self._respond(target)] * target["count"]) for target in targets]
+        return [summarize(one, "192.0.2.2/24", [self.respond(one) for _ in range(one["count"])]) for one in targets]
 
-    def _respond(self, target):
+    def respond(self, target):
         if not is_direct(target):
             return self.outcome
         (server,) = target["servers"] or [target["address"]]

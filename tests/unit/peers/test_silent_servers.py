@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
-from test_probes_of_directors import ALARM, LOST, QUIET, R1, R2, SERVED, pair  # noqa: F401
+from test_probes_of_directors import ALARM, LOST, QUIET, R1, R2, SERVED, is_direct, pair  # noqa: F401
 
 # ruff: noqa: F811
 
@@ -51,4 +53,14 @@ def test_a_probe_that_has_never_passed_is_no_excuse_if_another_server_responds(p
     pair.outcome, pair.probed_server, pair.clients = LOST, R2, clients
     pair.direct_outcomes = dict.fromkeys(silent, LOST)
     assert pair.start().after(60) == expected
+    assert pair.stays(expected)
+
+
+@pytest.mark.parametrize(("with_clients", "expected"), [(R1, ALARM), (R2, QUIET)])
+def test_if_some_requests_fail_only_the_silent_server_needs_clients(pair, with_clients, expected):
+    pair.start().after(20)
+    outcomes, respond = itertools.cycle((SERVED, LOST)), pair.respond
+    pair.respond = lambda target: respond(target) if is_direct(target) else next(outcomes)
+    pair.direct_outcomes, pair.clients = {R2: LOST}, {with_clients: "FIN_WAIT"}
+    assert pair.after(60) == expected
     assert pair.stays(expected)
