@@ -76,3 +76,8 @@ bugfixes:
   - >-
     agent - with TUN, a connection could hang after a failover or the return of the master if the new master had copied it
     before its server passed the checks there, as after each start with a database.
+  - >-
+    agent - a director's probe that got no response, or sent only a SYN, counted as an active connection for a minute, which
+    misled ``wlc`` and ``lc``.
+  - >-
+    agent - the status stayed green if one server had lacked the VIP from the start, and the scheduler sent every probe there.
