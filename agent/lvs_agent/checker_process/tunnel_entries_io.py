@@ -19,7 +19,6 @@ from ..ipvs.stats import STATE_BACKUP
 from ..ipvs.sync_interface_io import open_local_sender
 from ..ipvs.table import Forward
 from ..system.namespaces_io import inside
-from .udp_flows_io import REST_FACTOR
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
@@ -40,7 +39,7 @@ class TunnelEntries:
         self._added: set[tuple[ServiceKey, str]] = set()
         """The services and addresses of the servers that wait for the next search."""
         self._is_busy = False
-        """A search is planned or running, or the rest after it is not over."""
+        """A search is planned or running."""
         checker.table.addition_observers.append(self._note_additions)
 
     def _note_additions(self, changes: Sequence[Change]) -> None:
@@ -51,20 +50,17 @@ class TunnelEntries:
                 self._added.add((change.service.key, change.destination.address))
         if self._added and not self._is_busy:
             self._is_busy = True
-            self._loop.wake(self, self._loop.now(), self._begin_search)
+            self._loop.wake(self, self._loop.now(), lambda _now: self._begin_search())
 
     def _find_daemon(self) -> Daemon | None:
         return next((daemon for daemon in self._checker.settings.sync.running if daemon.state == STATE_BACKUP), None)
 
-    def _begin_search(self, now: float) -> None:
+    def _begin_search(self) -> None:
+        """It follows the last one without a pause, because the clients hang if this director takes over meanwhile."""
         added, self._added = self._added, set()
         self._is_busy = bool(added)
         if added:
-            slices.work(self._loop, self, self._search(added), lambda: self._rest(now))
-
-    def _rest(self, began: float) -> None:
-        now = self._loop.now()
-        self._loop.wake(self, now + REST_FACTOR * (now - began), self._begin_search)
+            slices.work(self._loop, self, self._search(added), self._begin_search)
 
     def _search(self, added: set[tuple[ServiceKey, str]]) -> Iterator[bool]:
         try:
