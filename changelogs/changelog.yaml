@@ -1027,3 +1027,247 @@ releases:
       name: cluster_variables_info
       namespace: ''
     release_date: '2027-01-04'
+  1.4.0:
+    changes:
+      breaking_changes:
+      - 'short form - TCP services of the types ``http``, ``https``, ``tcp`` and ``dns``
+        use the scheduler ``wlc``, because with the hash ``mh`` a slow or hanging
+        server kept its full share of clients. The next play makes the change and
+        says so. It keeps open connections, except those that have been idle for over
+        15 minutes. ``lvs_sched: mh``, an ``mh_`` keyword or ``sloppy_tcp: true``
+        keeps the hash, and so do ``announce`` and ``peer_link: false``.'
+      - short form - TCP services without the hash give the sync daemon ``maxlen 44``,
+        so that a crash of the master breaks only its newest connection. The daemon
+        then sends two multicast packets for each short connection. With a ``tcp``
+        service or a database, IPVS keeps idle connections for 130 minutes instead
+        of 15.
+      - 'short form - a play that removes a server lets its connections finish for
+        up to 300 s, and says which it had to cut. A new server gets clients only
+        after its first check. ``drain_timeout: 0`` and ``check_first: false`` restore
+        the former behaviour.'
+      - 'short form, floating IP - a move from a living host breaks no TCP connection.
+        The old host finishes them for up to 300 s, and then resets the rest. ``maintain``
+        and ``lvs-agent standby --wait`` wait for that. ``finish_timeout: 0`` turns
+        it off.'
+      - short form, floating IP - an error of the health page that lasts less than
+        3 s, and a link that is down for less than 1.8 s, no longer move the VIP.
+        A lasting error therefore moves it after 3 s instead of at once. ``yield_after``
+        in ``track`` changes that time.
+      - 'short form, floating IP - it no longer leaves a working site when its check
+        of health fails on all hosts. The VIP stays on the best host, and one host
+        has it before any application runs. If an ordinary page such as ``/health``
+        passes only on your active host, write ``fail_open: false`` in ``track`` before
+        you upgrade. A database, a script, and any port or page that may ask for the
+        primary still fail closed, and the play warns where it cannot tell (``track-fails-closed``).'
+      - 'short form, floating IP - the verdict, ``status`` and ``doctor`` test the
+        tracked port on the VIP; they were green while all clients were refused. If
+        your clients use another port, write it as ``client_port`` in ``track``. ``client_port:
+        0`` tests none.'
+      bugfixes:
+      - 'A default of a type no longer defeats a keyword in silence. For example,
+        ``ops`` in ``type: udp`` spreads a sender''s datagrams, and weights count
+        in ``type: dns``. Where the default stays, the play warns (``keyword-without-effect``).'
+      - A stopped UDP server with several ports no longer passes its checks because
+        Linux limits its ICMP errors.
+      - Under SELinux, keepalived may connect to the ports of ``track``, and the play
+        warns that it cannot track a unit.
+      - '``query`` asks for an address instead of the SOA record, which dnsmasq refused
+        for its own names and never cached. In ``track`` it is sent once a second
+        instead of five times.'
+      - '``udp-clients-stay`` also warns of a UDP service with one server, whose clients
+        stay with it after it is replaced.'
+      - agent - ``MYSQL_CHECK`` logs in to MySQL 8 and 9 with the default ``caching_sha2_password``,
+        also after a restart.
+      - agent - ``PGSQL_CHECK`` logs in under ``hostssl``, and with a password that
+        SCRAM normalises.
+      - agent - ``prove`` advised ``HTTP_GET`` for servers that have one.
+      - agent - ``slow_start`` did nothing with the default weight of 1. ``check``
+        also warns if the scheduler ignores weights.
+      - agent - a DR or TUN server that had lost the VIP passed its checks and kept
+        its clients, which could not connect. In a TCP service with ``redispatch``,
+        as in the short form, it now gets weight 0 until it is repaired (``path-broken``).
+      - agent - a backup that wakes from a pause listens for the master before it
+        takes the VIP.
+      - agent - a backup with a ``maxlen`` below 1024 in ``lvs_sync_daemon`` no longer
+        drops the longer messages of a master without it.
+      - agent - a director's probe that got no response, or sent only a SYN, counted
+        as an active connection for a minute, which misled ``wlc`` and ``lc``.
+      - agent - a master that had lost most of its real servers sent all clients to
+        the rest, although a linked backup reached them all. It now yields to that
+        backup.
+      - agent - a tracked check finds an application that is bound only to the VIP
+        or to the host's own address.
+      - agent - after a director was paused in the middle of an update of its table,
+        the next failed server stayed in for up to ten seconds longer. The delay is
+        now two seconds at most.
+      - agent - behind routers, a director that reached none of its servers went on
+        attracting clients if its services failed open. It is now the routers' last
+        resort.
+      - agent - systemd's watchdog no longer kills a new version after 30 seconds
+        while it starts on an overloaded director.
+      - agent - the status showed wrong weights for a failed UDP server, for a server
+        that DNS had dropped, and on a backup that is a real server. The status page
+        showed a server with a deferred drain as drained.
+      - agent - the status stayed green if one server had lacked the VIP from the
+        start, and the scheduler sent every probe there.
+      - agent - the status was green while another program, such as kube-proxy, deleted
+        services from the IPVS table again and again. The agent now reports ``table-contested``,
+        and repairs the table every 2 s meanwhile.
+      - agent - with TUN, a connection could hang after a failover or the return of
+        the master if the new master had copied it before its server passed the checks
+        there, as after each start with a database.
+      - 'agent - with ``type: mysql`` or ``no_row_is_standby``, a node of Galera or
+        Group Replication that has lost the quorum no longer keeps the clients.'
+      - agent - with ``wlc``, the status stayed green while the responses of one server
+        got lost, because that server got only about one client a minute. Linked directors
+        now report ``not-served`` after about six minutes.
+      - agent - with ``yield_on_failure``, a host whose application is dead gives
+        the VIP to one whose check merely fails, and a master that recovers in time
+        keeps it.
+      - check - a script that was saved with Windows line ends cannot start, so the
+        VIP never left a dead service. ``check``, the sandbox, ``site`` and ``lvs-agent
+        check`` now name the line ends, and refuse a tracked script that is started
+        by its ``#!`` line.
+      - check - the sysctls in ``check_dest`` are those that a play sets, and two
+        equal passwords keep their own variables in ``long-form.yml``.
+      - check - there are warnings for ``/readyz`` on port 6443 without TLS, for a
+        ``vrrp_track_check`` whose weight is too small for a failover, and for VIPs
+        that have different checks but move together.
+      - director - a play now warns that the engine keepalived ignores ``active_active``.
+      - director - an uninstall removes the services that a crashed agent has left
+        in the IPVS table.
+      - director - beside a UDP service with one server, a brief failure of a check
+        reset the open connections of a TCP service. As in 1.2, they survive. Where
+        a UDP service with several servers has that effect, the play names the TCP
+        service and the remedy (``udp-weakens-tcp``).
+      - director - if the kernel lacks the scheduler ``mh`` or ``fo``, ``module-missing``
+        names another one.
+      - director - with keepalived up to 2.3.1, apostrophes in the arguments of a
+        script were lost, and so were backslashes in a tracked ``unit`` or ``path``.
+      - playbooks - a variable of yours such as ``change_stage`` or ``health_ports``
+        no longer disturbs a play. With ``-e change_stage=production``, ``site`` changed
+        nothing and reported success.
+      - playbooks - if a variable beside the importing playbook changes a cluster
+        that is configured in the inventory, the warning ``shadowed-variable`` names
+        it and both values. Version 1.3 took the new value in silence.
+      - playbooks - if ssh, sudo or Python fails on a host, they print the reason
+        and say what to repair. Some printed only ``error censored due to no log``.
+      - playbooks - they run again, as in 1.2, without the password of a vault beside
+        the importing playbook or at the top of a Molecule project, and with settings
+        beside several importing playbooks. They warn of the files that they leave
+        out.
+      - plays and modules missed services of a large IPVS table if another network
+        namespace of the director used IPVS too, as containers can. The verdict then
+        reported that these had no server.
+      - 'short form - ``type: postgresql`` with ``login`` prefers a server that accepts
+        writes to one with ``default_transaction_read_only``.'
+      - short form - a check in ``track`` uses the ``port`` beside it, and the owner
+        of an address gets no ``nopreempt``.
+      - short form - a server whose check got errors for a second lost its sticky
+        clients for good. With the types ``http`` and ``https``, only new clients
+        avoid it for the first 4 s.
+      - short form - a service with ``floor`` no longer gets ``fail_open``. The play
+        warned of that keyword, and behind routers of ``redispatch``, although you
+        had not written them.
+      - short form - each director requested the check's page once a second, however
+        slow it was, so a busy pool refused clients. The types ``http`` and ``https``
+        now request a slow page less often while its server is busy.
+      - short form - the help for a wrong key, or for several values in one string,
+        names what was meant, and is not repeated in the syntax of ``keepalived.conf``.
+        A list of ports that is too long is refused at once.
+      - short form - with keepalived, the master repeats its announcements, so that
+        the VIP works after a pause of its host. A ``track`` that can never pass is
+        reported.
+      - upgrade - an agent hands over its connections before keepalived replaces it.
+        With three directors and ``nopreempt``, undoing a harmful move gives the VIP
+        back to the former master, and the play warns if it cannot.
+      - verdict - after a change, an agent's earlier ``not-served`` is no longer shown
+        for a service whose requests have all just been served.
+      minor_changes:
+      - A failed check names the address that it asked, quotes a wrong response instead
+        of reporting silence, and says if the server wants TLS, no TLS, a site's name
+        or HTTP/1.1.
+      - '``TCP_CHECK`` has ``half_open``, with which the application never sees the
+        check. The short form sets it on the ports 22 and 2222, where checks used
+        up OpenSSH''s ``PerSourcePenalties``.'
+      - '``one_primary`` is a keyword of any service, tracked check and script, and
+        the default for databases. A hiccup or a refused login moves no client, a
+        second primary gets none and is critical, and linked directors agree on the
+        primary. A pair of MySQL servers that both accept writes raises no alarm,
+        and its clients do not fail back by themselves.'
+      - '``type: dns`` takes out a resolver that has lost its upstream while another
+        one answers. For that, the new ``UPSTREAM_CHECK`` asks each server for a new
+        name every 10 s; ``UPSTREAM_CHECK: false`` turns it off. If all resolvers
+        lose their upstream, ``status`` warns with ``upstream-lost``.'
+      - '``type: redis`` follows the primary of Redis or Valkey, as a service and
+        in ``track``.'
+      - agent - ``PGSQL_CHECK`` and ``MYSQL_CHECK`` use TLS where the server offers
+        it, and go on without it where it is broken. ``tls``, ``tls_verify``, ``tls_ca``,
+        ``tls_name``, ``tls_certificate`` and ``tls_key`` configure it.
+      - agent - ``status`` and the status page say why a server does not have its
+        configured weight. In ``status --json``, each server has ``reasons`` and,
+        while its connections are limited, a ``limit``. A failed check has a ``kind``,
+        and the HTTP ``status`` where that is the reason.
+      - agent - in a TCP service with ``redispatch``, the warning ``connections-pile-up``
+        names a server that passes its checks and does not finish its connections.
+      - agent - in a TCP service with ``wlc`` and ``redispatch``, as in the short
+        form, the agent corrects the weights while idle or stale connections would
+        overload some servers.
+      - agent - the keywords ``drain_timeout``, ``check_first``, ``bad_response_grace``,
+        ``max_delay_loop``, ``finish_timeout`` and ``yield_after``, which the short
+        form sets, can be written in the long form too.
+      - agent - with ``sticky_drain`` in ``global_defs``, sticky clients stay with
+        a drained server until their sessions end, and a drain waits for them.
+      - director_standby - the states ``master`` and ``elected`` and the options ``routers``
+        and ``duration`` move single virtual routers for a limited time.
+      - docs - one page explains failover, one lists the differences from keepalived,
+        and one has the results of tests. The manual also covers virtual machines,
+        Prometheus, patching the servers, and changing a VIP.
+      - 'peer link - ``lvs_sync_daemon`` without ``interface``, such as ``{maxlen:
+        44}``, adds its options to the daemon that the link sets up.'
+      - peer link - a link on the VIP's network prevents and ends a split brain. If
+        a switch or a firewall drops the adverts, the link carries their copies, and
+        both directors warn with ``adverts-relayed``. A full partition still causes
+        a split brain.
+      - peer link - with ``unicast_peer``, a backup copies the master's connections
+        over the link, so that they survive a crash without multicast.
+      - playbooks - ``site``, ``upgrade`` and ``rollback`` say before the verdict
+        what they have changed on each host. ``drain`` ends with the number of connections
+        that are left, and ``maintain`` with the directors that it has maintained.
+        A good run no longer prints headings that announce a rollback, so some tasks
+        have new names.
+      - playbooks - a large cluster is checked several times faster, and ``site``
+        needs less CPU time on the controller.
+      - playbooks - an inventory may have only the names of the hosts. Each address
+        in the VIP's network is then taken from the host's facts.
+      - 'short form - ``patroni: true`` also works if Patroni''s REST API uses TLS
+        (``tls_fallback`` in ``HTTP_GET``). An ``SSL_GET`` beside it takes the place
+        of that check, unless it names another port or address.'
+      - short form - ``track`` takes several units and ports, and each VIP can have
+        its own ``track``.
+      release_summary: A cluster of 1.3 in the short form gets new defaults with its
+        next play. TCP services follow the load instead of a hash, a removed server
+        finishes its connections, a database follows one primary, and a floating IP
+        stays on the best host when its check of health fails on all. Read the upgrade
+        notes first, because a few setups need one more line; ``docs/howto/upgrade.md``
+        lists them. Apart from that, a planned move of a floating IP breaks no connection,
+        the peer link prevents a split brain, Redis has a type, and the status reports
+        several outages in which it was green.
+      security_fixes:
+      - playbooks - an error no longer prints a password that stands in the wrong
+        place, such as a block that is indented too deeply or a mapping in a variable
+        that takes a number. Messages and diffs also mask the password of a URL.
+    fragments:
+    - cluster-of-1.3.yml
+    - databases-as-shipped.yml
+    - floating-ip.yml
+    - load-balancer.yml
+    - one-primary.yml
+    - plays.yml
+    - silence-and-errors.yml
+    plugins:
+      filter:
+      - description: Decide the steps of a planned move of VIPs (playbook step)
+        name: hand_over_steps
+        namespace: null
+    release_date: '2027-01-05'
