@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 from dataclasses import replace
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
@@ -117,7 +118,9 @@ def dumped(text: str, folder: Path) -> list[str]:
     lines = [re.sub(r"^\w{3} \w{3} +\d+ [\d:]+ \d{4}: ", "", line) for line in run_until_dump(path).splitlines()]
     starts = [number for number, line in enumerate(lines) if line.startswith("------<")]
     assert starts, lines
-    stated = [line for line in lines[starts[0] :] if line.startswith((" ", "------<"))]
+    # Its child sometimes dies while it stops. The report of that follows the dump, and is indented like it.
+    dump = takewhile(lambda line: "Please log an issue" not in line, lines[starts[0] :])
+    stated = [line for line in dump if line.startswith((" ", "------<"))]
     return [line for line in stated if not re.search(r"(?i)time|transition|pid|last|socket|fd|index", line)]
 
 
