@@ -142,7 +142,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
-    piles = PileWatch(checker)
+    piles, tunnels = PileWatch(checker), TunnelEntries(checker)
     left_out = list_left_out(document, checker.document)
 
     def reload(document: model.Document) -> None:
@@ -176,6 +176,7 @@ def run(
             *checker.checks.primaries.list_problems(),
             *piles.list_problems(),
             *resets.list_problems(),
+            *tunnels.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
             *list_damage(checker.announcements.file if checker.announcements else None),
@@ -208,7 +209,6 @@ def run(
     resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
-    TunnelEntries(checker)
     for watch in (PathWatch, LevelWatch, PauseWatch):
         watch(checker)
     Supervision(loop, scripts, checker.pools.notices.notifier)

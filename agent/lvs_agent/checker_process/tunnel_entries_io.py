@@ -18,6 +18,7 @@ from ..ipvs import sync, transfer
 from ..ipvs.stats import STATE_BACKUP
 from ..ipvs.sync_interface_io import open_local_sender
 from ..ipvs.table import Forward
+from ..problem import Finding, make_finding
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
+RETRY_DELAY = 5.0
+"""Seconds between a failed search and the next."""
 _LASTING_STATES = ("ESTABLISHED", "UDP")
 
 
@@ -40,7 +43,15 @@ class TunnelEntries:
         """The services and addresses of the servers that wait for the next search."""
         self._is_busy = False
         """A search is planned or running."""
+        self._error = ""
+        """Why the last search failed; '' if it did not."""
         checker.table.addition_observers.append(self._note_additions)
+
+    def list_problems(self) -> Iterator[Finding]:
+        """Report a failed search until a later one succeeds."""
+        if self._error:
+            cause = f"a failover would break connections to a TUN server, because their repair fails: {self._error}"
+            yield make_finding("connections-missing", "TUN", cause, "remove that cause; the agent keeps trying")
 
     def _note_additions(self, changes: Sequence[Change]) -> None:
         if self._find_daemon() is None:
@@ -48,30 +59,38 @@ class TunnelEntries:
         for change in changes:
             if change.destination is not None and change.destination.forward is Forward.TUN:
                 self._added.add((change.service.key, change.destination.address))
-        if self._added and not self._is_busy:
-            self._is_busy = True
-            self._loop.wake(self, self._loop.now(), lambda _now: self._begin_search())
+        if not self._is_busy:
+            self._plan_search()
 
     def _find_daemon(self) -> Daemon | None:
         return next((daemon for daemon in self._checker.settings.sync.running if daemon.state == STATE_BACKUP), None)
 
-    def _begin_search(self) -> None:
-        """It follows the last one without a pause, because the clients hang if this director takes over meanwhile."""
-        added, self._added = self._added, set()
-        self._is_busy = bool(added)
-        if added:
-            slices.work(self._loop, self, self._search(added), self._begin_search)
+    def _plan_search(self) -> None:
+        """Only a failure causes a pause, because the clients hang if this director takes over meanwhile."""
+        self._is_busy = bool(self._added)
+        if self._added:
+            start = self._loop.now() + (RETRY_DELAY if self._error else 0.0)
+            self._loop.wake(self, start, lambda _now: slices.work(self._loop, self, self._search(), self._plan_search))
 
-    def _search(self, added: set[tuple[ServiceKey, str]]) -> Iterator[bool]:
+    def _search(self) -> Iterator[bool]:
+        added, self._added = self._added, set()
         try:
             if daemon := self._find_daemon():
                 yield from self._bind_entries(daemon, added)
         except (OSError, ValueError) as error:
-            log.warning("the connections of a new TUN server may not survive a failover: %s", error)
+            if not self._error:
+                log.warning("the connections of a new TUN server may not survive a failover: %s", error)
+            self._error = str(error)
+            self._added |= added
+        else:
+            self._error = ""
 
     def _bind_entries(self, daemon: Daemon, added: set[tuple[ServiceKey, str]]) -> Iterator[bool]:
         kernel, servers = self._checker.table, {address for _key, address in added}
-        ways = transfer.Ways(kernel.dump(list({key for key, _address in added})) or {})
+        table = kernel.dump(list({key for key, _address in added}))
+        if table is None:
+            raise OSError(kernel.access_error)
+        ways = transfer.Ways(table)
         with inside(self._checker.document.net_namespace_ipvs):
             sender, place = open_local_sender(daemon)
         with sender:

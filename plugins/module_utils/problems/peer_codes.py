@@ -54,8 +54,8 @@ CODES = (
         "connections-missing",
         WARNING,
         Source.AGENT,
-        "The sync daemon has not delivered the master's connections, so a failover would break them.",
-        "let its multicast (by default UDP port 8848) pass between the directors",
+        "This director has no usable copies of some of the master's connections, so a failover would break them.",
+        "let the sync daemon's multicast (by default UDP port 8848) pass between the directors",
     ),
     Code(
         "connections-unprotected",

@@ -24,6 +24,14 @@ def filter_checks(site, verb):
         site.hosts["d2"].run(program, verb, "OUTPUT", "-p", "tcp", "--dport", "80", "-j", "DROP")
 
 
+def filter_repairs(site, verb):
+    site.hosts["d2"].run("iptables-legacy", verb, "OUTPUT", "-p", "udp", "--dport", "8848", "-j", "DROP")
+
+
+def reports_failed_repair(site):
+    return any("their repair fails" in row["text"] for row in site.read_status("d2")["problems"])
+
+
 def count_servers(site, director):
     return site.hosts[director].run("ipvsadm", "-Sn").count("-a -t")
 
@@ -47,8 +55,9 @@ def finish_request(connection):
         return False
 
 
-def test_every_method_keeps_its_connections():
-    with contextlib.closing(Site("l")) as site, contextlib.ExitStack() as sockets:
+@pytest.mark.parametrize("first_repair", ["works", "fails"])
+def test_every_method_keeps_its_connections(first_repair):
+    with contextlib.closing(Site(first_repair[0])) as site, contextlib.ExitStack() as sockets:
         site.hosts["d1"].run("sysctl", "net.ipv4.vs.sync_threshold=0 0", "net.ipv4.vs.sync_refresh_period=1")
         filter_checks(site, "-A")
         site.start_pair(settings=SETTINGS)
@@ -59,8 +68,14 @@ def test_every_method_keeps_its_connections():
         }
         becomes(lambda: count_copies(site) >= len(connections), True, 30)
         assert count_servers(site, "d2") == 0
+        if first_repair == "fails":
+            filter_repairs(site, "-A")
         filter_checks(site, "-D")
         becomes(lambda: count_servers(site, "d2"), SERVERS * len(SERVICES), 30)
+        if first_repair == "fails":
+            becomes(lambda: reports_failed_repair(site), True, 30)
+            filter_repairs(site, "-D")
+            becomes(lambda: reports_failed_repair(site), False, 30)
         site.hosts["d1"].batch("link set eth0 down", "link set eth1 down")
         becomes(site.list_failing, [], 60)
         assert [name for name, connection in connections.items() if not finish_request(connection)] == []
