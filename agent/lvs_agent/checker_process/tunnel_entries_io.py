@@ -50,8 +50,11 @@ class TunnelEntries:
     def list_problems(self) -> Iterator[Finding]:
         """Report a failed search until a later one succeeds."""
         if self._error:
-            cause = f"a failover would break connections to a TUN server, because their repair fails: {self._error}"
-            yield make_finding("connections-missing", "TUN", cause, "remove that cause; the agent keeps trying")
+            text = (
+                f"a failover would break connections to a TUN server, because their repair fails: {self._error};"
+                " check that this host may send the sync daemon's multicast (by default UDP port 8848)"
+            )
+            yield make_finding("connections-missing", "TUN", text)
 
     def _note_additions(self, changes: Sequence[Change]) -> None:
         if self._find_daemon() is None:
