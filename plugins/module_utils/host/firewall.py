@@ -107,7 +107,7 @@ def passages(
         elif not sources and widen:
             sources = _networks_of(networks.get(interface, ()), family)
         if sources:
-            if link and family == 4:  # the agent passes connections from the link to the kernel, from its own address
+            if family == 4:  # the agent passes connections to its kernel's daemon, from its own address
                 sources += [str(one.ip) for one in map(ipaddress.ip_interface, networks[interface]) if one.version == 4]
             result.append(
                 Passage("sync", interface, family, tuple(sorted(sources)), int(sync.get("port") or SYNC_PORT))

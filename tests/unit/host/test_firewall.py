@@ -38,7 +38,7 @@ def router(interface="eth0", family=4, peers=(), ah=False):
         ([router("eth1")], None, [], ["eth1"]),
         ([router("eth1", peers=["10.9.9.9"])], None, [("vrrp", "eth1", 4, ("10.9.9.9",), 0)], []),
         ([router(family=6)], None, [("vrrp", "eth0", 6, ("fe80::/10",), 0)], []),
-        ([], {"interface": "eth0", "port": 8848}, [("sync", "eth0", 4, ("192.0.2.2", "192.0.2.3"), 8848)], []),
+        ([], {"interface": "eth0", "port": 8848}, [("sync", "eth0", 4, ("192.0.2.1", *PEERS[:2]), 8848)], []),
         ([], {"interface": "eth2"}, [], ["eth2"]),
         ([], None, [], []),
     ],
@@ -48,7 +48,6 @@ def test_who_may_send_what_where(routers, sync, expected, unknown):
 
 
 def test_the_link_between_agents():
-    """And with it this host's own word to the kernel's sync daemon."""
     link = {"port": 9651, "peers": ["192.0.2.2"]}
     actual, unknown = passages({"peers": PEERS[:1], "sync": {"interface": "eth0"}, "link": link}, NETWORKS)
     assert actual == [
