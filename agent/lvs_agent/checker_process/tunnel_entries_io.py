@@ -9,19 +9,23 @@ entry to its server, but the master sends none for an idle connection. So this d
 
 from __future__ import annotations
 
+import contextlib
 import logging
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from .. import slices
 from ..ipvs import sync, transfer
+from ..ipvs.delivery_io import Delivery
 from ..ipvs.stats import STATE_BACKUP
-from ..ipvs.sync_interface_io import open_local_sender
+from ..ipvs.sync_interface_io import find_index, open_local_sender
 from ..ipvs.table import Forward
 from ..problem import Finding, make_finding
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
+    import socket
+
     from ..ipvs.diff import Change
     from ..ipvs.stats import Daemon
     from ..ipvs.table import ServiceKey
@@ -31,6 +35,8 @@ log = logging.getLogger("checker")
 
 RETRY_DELAY = 5.0
 """Seconds between a failed search and the next."""
+ARRIVAL_TIMEOUT = 0.5
+"""Seconds in which a datagram to this host must have passed its packet filter."""
 _LASTING_STATES = ("ESTABLISHED", "UDP")
 
 
@@ -51,8 +57,8 @@ class TunnelEntries:
         """Report a failed search until a later one succeeds."""
         if self._error:
             text = (
-                f"a failover would break connections to a TUN server, because their repair fails: {self._error};"
-                " check that this host may send the sync daemon's multicast (by default UDP port 8848)"
+                f"TUN connections copied to this director cannot be served, because their repair fails: {self._error};"
+                " let this host send the sync daemon's multicast (by default UDP port 8848) to itself"
             )
             yield make_finding("connections-missing", "TUN", text)
 
@@ -96,9 +102,28 @@ class TunnelEntries:
         ways = transfer.Ways(table)
         with inside(self._checker.document.net_namespace_ipvs):
             sender, place = open_local_sender(daemon)
+        is_first = True
         with sender:
             for piece in kernel.list_connections_without_gaps():
                 entries = [entry for entry in piece if entry.destination in servers and entry.state in _LASTING_STATES]
                 for datagram in sync.datagrams(daemon.syncid, transfer.records(entries, ways), daemon.maxlen):
-                    sender.sendto(datagram, place)
+                    if is_first:
+                        is_first = False
+                        yield from self._send_observed(daemon, sender, datagram, place)
+                    else:
+                        sender.sendto(datagram, place)
                 yield bool(entries)  # the daemon gets time to empty its buffer
+
+    def _send_observed(
+        self, daemon: Daemon, sender: socket.socket, datagram: bytes, place: tuple[str, int]
+    ) -> Iterator[bool]:
+        """The sender gets no error if a firewall drops the datagram on its way in, so wait until it has arrived."""
+        with inside(self._checker.document.net_namespace_ipvs):
+            delivery = Delivery(*place, find_index(daemon.interface), [datagram])
+        with contextlib.closing(delivery):
+            sender.sendto(datagram, place)
+            deadline = self._loop.now() + ARRIVAL_TIMEOUT
+            while not delivery.has_passed_filter():
+                if self._loop.now() >= deadline:
+                    raise OSError("this host drops its own multicast")
+                yield True

@@ -23,9 +23,9 @@ from typing import TYPE_CHECKING, BinaryIO, Callable, TextIO
 
 from .. import slices
 from ..ipvs import connections, sync, transfer
+from ..ipvs.delivery_io import Delivery
 from ..ipvs.sync_interface_io import open_local_sender
 from . import wire
-from .delivery_io import Delivery
 
 if TYPE_CHECKING:
     from ..ipvs.stats import Daemon, Timeouts

@@ -24,8 +24,8 @@ def filter_checks(site, verb):
         site.hosts["d2"].run(program, verb, "OUTPUT", "-p", "tcp", "--dport", "80", "-j", "DROP")
 
 
-def filter_repairs(site, verb):
-    site.hosts["d2"].run("iptables-legacy", verb, "OUTPUT", "-p", "udp", "--dport", "8848", "-j", "DROP")
+def filter_repairs(site, verb, chain):
+    site.hosts["d2"].run("iptables-legacy", verb, chain, "-p", "udp", "--dport", "8848", "-j", "DROP")
 
 
 def reports_failed_repair(site):
@@ -55,9 +55,9 @@ def finish_request(connection):
         return False
 
 
-@pytest.mark.parametrize("first_repair", ["works", "fails"])
-def test_every_method_keeps_its_connections(first_repair):
-    with contextlib.closing(Site(first_repair[0])) as site, contextlib.ExitStack() as sockets:
+@pytest.mark.parametrize("dropping_chain", ["", "OUTPUT", "INPUT"])
+def test_every_method_keeps_its_connections(dropping_chain):
+    with contextlib.closing(Site(f"l{dropping_chain[:1]}")) as site, contextlib.ExitStack() as sockets:
         site.hosts["d1"].run("sysctl", "net.ipv4.vs.sync_threshold=0 0", "net.ipv4.vs.sync_refresh_period=1")
         filter_checks(site, "-A")
         site.start_pair(settings=SETTINGS)
@@ -68,14 +68,15 @@ def test_every_method_keeps_its_connections(first_repair):
         }
         becomes(lambda: count_copies(site) >= len(connections), True, 30)
         assert count_servers(site, "d2") == 0
-        if first_repair == "fails":
-            filter_repairs(site, "-A")
+        if dropping_chain:
+            filter_repairs(site, "-A", dropping_chain)
         filter_checks(site, "-D")
         becomes(lambda: count_servers(site, "d2"), SERVERS * len(SERVICES), 30)
-        if first_repair == "fails":
+        if dropping_chain:
             becomes(lambda: reports_failed_repair(site), True, 30)
-            filter_repairs(site, "-D")
+            filter_repairs(site, "-D", dropping_chain)
             becomes(lambda: reports_failed_repair(site), False, 30)
+        assert not reports_failed_repair(site)
         site.hosts["d1"].batch("link set eth0 down", "link set eth1 down")
         becomes(site.list_failing, [], 60)
         assert [name for name, connection in connections.items() if not finish_request(connection)] == []

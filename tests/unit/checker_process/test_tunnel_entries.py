@@ -21,7 +21,7 @@ from lvs_agent.ipvs.table import Destination, Entry, Forward, Service, ServiceKe
 SERVICE = Service(ServiceKey(AF_INET, IPPROTO_TCP, "192.0.2.1", 80), "rr")
 FIRST, SECOND = "10.0.0.1", "10.0.0.2"
 DAEMONS = (Daemon(STATE_BACKUP, "eth0", 51, 1472),)
-STEPS = ("dump", "list", "send")
+STEPS = ("dump", "list", "send", "receive")
 
 
 class Kernel:
@@ -48,7 +48,14 @@ class Kernel:
 
     def sendto(self, datagram, _place):
         self._fail_at("send")
-        self.repaired += [record.destination for record in sync.read(datagram)[1]]
+        if self.has_passed_filter():
+            self.repaired += [record.destination for record in sync.read(datagram)[1]]
+
+    def has_passed_filter(self):
+        return self.failing_step != "receive"
+
+    def close(self):
+        return None
 
     def _fail_at(self, step):
         if step == self.failing_step:
@@ -64,7 +71,8 @@ class Kernel:
 @pytest.fixture
 def kernel(monkeypatch):
     kernel = Kernel()
-    monkeypatch.setattr(tunnel_entries_io, "open_local_sender", lambda _daemon: (kernel, None))
+    monkeypatch.setattr(tunnel_entries_io, "open_local_sender", lambda _daemon: (kernel, ()))
+    monkeypatch.setattr(tunnel_entries_io, "Delivery", lambda *_arguments: kernel)
     return kernel
 
 
@@ -104,7 +112,7 @@ def test_a_failed_repair_is_reported_until_a_retry_succeeds(kernel, loop, entrie
     loop.advance(60)
     (problem,) = entries.list_problems()
     assert problem.code == "connections-missing"
-    assert "No buffer space" in problem.cause
+    assert ("drops its own multicast" if step == "receive" else "No buffer space") in problem.cause
     kernel.failing_step = ""
     loop.advance(tunnel_entries_io.RETRY_DELAY + 1)
     assert kernel.repaired == [FIRST]

@@ -43,15 +43,20 @@ class Delivery:
             self._drops = {inode: queue.drops for inode, queue in self._read_queues().items()}
             self.close = stack.pop_all().close
 
-    def check(self) -> bool | None:
-        """Whether the daemon has read all datagrams; None while it may still do so. Raises OSError."""
+    def has_passed_filter(self) -> bool:
+        """Whether all datagrams have come through the packet filter so far. Raises OSError."""
         with contextlib.suppress(BlockingIOError):
             for _copy in range(_MAX_COPIES):
                 self._unseen.discard(self._copies.recv(_MAX_DATAGRAM))
+        return not self._unseen
+
+    def check(self) -> bool | None:
+        """Whether the daemon has read all datagrams; None while it may still do so. Raises OSError."""
+        has_passed = self.has_passed_filter()
         queues = self._read_queues()
         if not queues or {inode: queue.drops for inode, queue in queues.items()} != self._drops:
             return False
-        if self._unseen or any(queue.size for queue in queues.values()):
+        if not has_passed or any(queue.size for queue in queues.values()):
             return None
         return True
 
