@@ -62,7 +62,7 @@ class Reload(Message):
 
 @dataclass(frozen=True)
 class Reloaded(Message):
-    """The oldest document that was not confirmed yet is applied."""
+    """The document is applied."""
 
 
 @dataclass(frozen=True)

@@ -97,6 +97,9 @@ class Child:
         self.served: model.Document | None = None
         """The last document that it confirmed."""
         self._unconfirmed: list[model.Document] = []
+        """The document that it is applying, and the one that waits for that."""
+        self._held: list[Message] = []
+        """The messages behind the document that waits."""
 
     @property
     def fresh(self) -> bool:
@@ -146,18 +149,32 @@ class Child:
 
     def send(self, message: Message) -> None:
         """Send it a message, if it runs."""
-        if self.channel is not None:
+        if self.channel is None:
+            return
+        if len(self._unconfirmed) > 1:
+            self._held.append(message)
+        else:
             self.channel.send(message)
 
     def reload(self, document: model.Document) -> None:
-        """Send it a new document, if it runs."""
-        if self.channel is not None:
-            self._unconfirmed.append(document)
+        """Send it a new document, if it runs.
+
+        Files can change faster than a child applies them. So only the latest one waits, or they would pile up.
+        """
+        if self.channel is None:
+            return
+        if not self._unconfirmed:
             self.channel.reload(document)
+        self._unconfirmed[1:] = [document]
 
     def confirm_reload(self) -> None:
-        """Note that it has applied the next of the documents that were sent."""
+        """Note that it has applied the document that was sent, and send what has waited for that."""
         self.served = self._unconfirmed.pop(0)
+        if self._unconfirmed and self.channel is not None:
+            self.channel.reload(self._unconfirmed[0])
+            for message in self._held:
+                self.channel.send(message)
+            self._held.clear()
 
     def stop(self, *, keep: bool = False) -> None:
         """Stop it gracefully. keep: it leaves its settings in the kernel."""
@@ -175,6 +192,7 @@ class Child:
             unread = self.channel.unread()
             self.channel.close()
         self.channel, self.pid, self.ready, self.prepared = None, 0, False, False
+        self._held.clear()
         return unread
 
 

@@ -449,7 +449,7 @@ class Parent:
         if child is not None and child.channel is not None:
             # Virtual routers get the stored requests when they begin, which would undo one that came before.
             is_early = child.kind.advertises and not child.ready
-            send = functools.partial(self.relay.hold, name) if is_early else child.channel.send
+            send = functools.partial(self.relay.hold, name) if is_early else child.send
         self.relay.forward(name, send, kind, words, answer)
 
     def _own_status(self) -> status_types.Own:

@@ -95,12 +95,12 @@ class Statuses:
         """
         self._last += 1
         number, children = self._last, [c for c in self._children.values() if only in ("", c.name)]
-        channels = {c.name: c.channel for c in children if c.channel and c.needed and not c.kind.observes}
-        self._pending[number] = _Pending(self._own(), {}, set(channels), on_status, list(self._own_problems()))
-        for channel in channels.values():
-            channel.send(AskStatusPart(number))
+        asked = {c.name: c for c in children if c.channel and c.needed and not c.kind.observes}
+        self._pending[number] = _Pending(self._own(), {}, set(asked), on_status, list(self._own_problems()))
+        for child in asked.values():
+            child.send(AskStatusPart(number))
         self._loop.wake(("status", number), self._loop.now() + timeout, lambda _now: self._finish(number))
-        if not channels:
+        if not asked:
             self._finish(number)
 
     def collect(self, number: int, name: str, part: object, reported: Iterable[Finding] = ()) -> None:

@@ -49,7 +49,6 @@ def edit(director, old, new):
     assert old in file.read_text()
     file.write_text(file.read_text().replace(old, new))
     ask(director, "reload")
-    director.status()  # The checker responds after its own reload. Files that wait for it would look like a leak.
 
 
 def serve(host):

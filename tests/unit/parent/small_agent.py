@@ -71,7 +71,7 @@ def body(channel, document, carried, *, last: type = messages.Ready) -> int:
         elif isinstance(got, messages.Reload):
             if got.document.serial == UNLUCKY:
                 raise ValueError("a bug")
-            status["serial"] = got.document.serial
+            status["serial"], status["reloads"] = got.document.serial, status.get("reloads", 0) + 1
             channel.send(messages.Reloaded())
         elif isinstance(got, messages.Begin):
             status["handed"], status["at"] = got.after_another, time.monotonic()

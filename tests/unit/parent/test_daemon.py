@@ -134,6 +134,19 @@ def test_reload_reaches_the_children(agent: Agent, by: str) -> None:
     assert agent.status()["config"]["reloads"] == {"accepted": 1, "refused": 0}
 
 
+def test_a_busy_child_skips_outdated_files_and_responds_with_the_latest(agent: Agent) -> None:
+    checker = agent.child("checker")
+    os.kill(checker, signal.SIGSTOP)
+    try:
+        for serial in range(2, 12):
+            agent.next.write_text(str(serial))
+            assert agent.ask(command="reload")["ok"]
+    finally:
+        os.kill(checker, signal.SIGCONT)
+    part = agent.status()["checker"]
+    assert (part["serial"], part["reloads"]) == (11, 2)
+
+
 def test_a_reload_with_errors_changes_nothing(agent: Agent) -> None:
     agent.next.write_text("bad: x.conf:1:1: error[unknown-word]: no")
     pids = agent.child("vrrp"), agent.child("checker")
