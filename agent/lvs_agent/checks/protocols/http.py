@@ -298,8 +298,9 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
         if low <= status <= high:
             break
     else:
-        text = describe_status(url.path, status) if status else f"{url.path}: response is not HTTP"
-        return Outcome(False, text, status=status)
+        expected = " or ".join(str(low) if low == high else f"{low}-{high}" for low, high in url.status_codes)
+        text = f"{describe_status(url.path, status)}, expected {expected}"
+        return Outcome(False, text if status else f"{url.path}: response is not HTTP", status=status)
     if url.digest and digest != url.digest.lower():
         return Outcome(False, f"{url.path}: MD5 digest is {digest}")
     fault = url.match.find_mismatch(body) if url.match is not None else ""
