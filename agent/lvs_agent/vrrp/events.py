@@ -112,11 +112,13 @@ class PlannedStandBy:
     `is_brief`: the offer ends before a backup with the lowest priority would take it, and changes no priority.
     `notice`: the priority of an advert before each one with priority 0, by which a backup with a fault of its own
     decides whether to decline; 0 for none.
+    `reason`: why it hands over, for the log and the status.
     """
 
     offers: bool = True
     is_brief: bool = False
     notice: int = 0
+    reason: str = "standby"
 
 
 @dataclass(frozen=True)

@@ -123,6 +123,7 @@ def _master_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
 
 
 def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
+    router = replace(router, offer_reason=event.reason)
     if event.is_brief:
         return replace(router, farewells=BRIEF, deadline=now + BRIEF_SHARE * skew_time(router)), (SendAdvert(0),)
     router = replace(router, planned=STANDBY, priority=STANDBY)
@@ -171,7 +172,7 @@ def yielding_timer(router: Router, now: float) -> Step:
     if router.let_go_at is not None:
         if now < router.let_go_at:
             return router, ()
-        reason = "handed back" if router.planned is None else "standby"
+        reason = "handed back" if router.planned is None and router.farewells != BRIEF else router.offer_reason
         return transitions.backup(router, now, reason), transitions.leave_master(router, Notice.BACKUP)
     if router.deadline is None or now < router.deadline or router.farewells is None:
         return router, ()

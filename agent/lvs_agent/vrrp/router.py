@@ -92,8 +92,8 @@ class Router:
     `let_go_at` when it removes its addresses because the new master has them, `settle_at` when the new master repeats
     its announcements. `lower_until`: until then a master with a lower priority counts as serving.
     `silent_fault`: it started in FAULT because of its sync group, and that was not notified. `lost_master`: the last
-    master fell silent without giving up, so it may still serve behind a partition. `offer_notice`: as in
-    PlannedStandBy, for the present offer. `has_listened_again`: it has waited longer for that master, after a pause.
+    master fell silent without giving up, so it may still serve behind a partition. `offer_notice`, `offer_reason`: as
+    in PlannedStandBy, for the present offer. `has_listened_again`: it has waited longer for that master, after a pause.
     """
 
     settings: Settings
@@ -124,6 +124,7 @@ class Router:
     silent_fault: bool = False
     lost_master: bool = False
     offer_notice: int = 0
+    offer_reason: str = "standby"
     has_listened_again: bool = False
 
     @property

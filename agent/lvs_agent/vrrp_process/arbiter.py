@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..vrrp import arbiter, reasons
-from ..vrrp.events import Event, PriorityChanged
+from ..vrrp.events import Event, PlannedStandBy, PriorityChanged
 from ..vrrp.fitness import Fitness, scale_skew
 from ..vrrp.planned import INSISTING, STANDBY
 from ..vrrp.reasons import RULES, Decision, Decline, Failback, Reason
@@ -270,7 +270,7 @@ class Arbiter:
             entry.timers, entry.heard_interval = timers, math.inf
         self._wake(name, timers.wake_at)
         for event in planned:
-            self._ports.deliver(name, event)
+            self._ports.deliver(name, _add_cause(event, view.decision, texts))
         self._ports.on_change()
 
     def _wake(self, name: str, when: float) -> None:
@@ -279,6 +279,13 @@ class Arbiter:
 
 def _decide(entry: _Entry, texts: Mapping[Reason, str], fitness: Fitness) -> Decision:
     return reasons.decide(entry.tracked, texts, 0 if entry.lease is None else entry.lease.priority, fitness)
+
+
+def _add_cause(event: Event, decision: Decision, texts: Mapping[Reason, str]) -> Event:
+    """A master hands over in the same way whatever the cause, but only an operator's request is called a standby."""
+    if not isinstance(event, PlannedStandBy) or Reason.STANDBY in decision.reasons:
+        return event
+    return replace(event, reason="; ".join(texts[reason] for reason in decision.reasons) or "it handed over")
 
 
 def _has_valid_lease(entry: _Entry, texts: Mapping[Reason, str]) -> bool:
