@@ -60,6 +60,7 @@ class Tracked(LastRun):
     failing: bool
     weight: int
     reverse: bool
+    yields: bool
     priority_change: int
     fault: bool
     unchecked: bool
@@ -302,6 +303,8 @@ class Pool(_Pool, total=False):
     key: str
     """The ServiceKey as text; that of the first member for a group."""
     one_primary: bool
+    floor: int
+    """The number of servers that stay although they fail. Only if there are any."""
     suspended: bool
     """Its checks rest because of ha_suspend."""
     ports: str

@@ -46,8 +46,8 @@ def fail_and_return(director, times=1):
         director.clock.advance(20)
 
 
-def read_status(director, loaded_at=0.0):
-    config = {"file": "k.conf", "sha256": "", "last_refusal": [], "loaded_at": loaded_at, "reloads": {}}
+def read_status(director):
+    config = {"file": "k.conf", "sha256": "", "last_refusal": [], "loaded_at": 0.0, "reloads": {}}
     checker = director.peek("checker")
     return {
         "version": "1",
@@ -63,8 +63,8 @@ def list_codes(director):
     return [problem.code for problem in problems.collect(read_status(director))]
 
 
-def render_page(status, secrets=()):
-    public_status.make_public(status, [], secrets)
+def render_page(status, secrets=(), known_since=0.0):
+    public_status.make_public(status, [], secrets, known_since)
     return "".join(part.text for part in View(status).render(""))
 
 
@@ -155,12 +155,12 @@ def test_the_first_format_is_read_only_by_the_successor_of_its_writer(tmp_path, 
     assert (services["web"]["a"].transitions if services else None) == expected
 
 
-@pytest.mark.parametrize(("loaded_at", "secrets", "shown"), [(0, [], "bad"), (0, ["bad"], "********"), (50, [], "")])
-def test_the_page_shows_no_secret_in_the_last_failure_nor_one_of_an_earlier_file(loaded_at, secrets, shown):
+@pytest.mark.parametrize(("since", "secrets", "shown"), [(0, [], "bad"), (0, ["bad"], "********"), (50, [], "")])
+def test_the_page_shows_no_secret_in_the_last_failure_nor_one_of_an_earlier_file(since, secrets, shown):
     director = start()
     fail_and_return(director)
-    status = read_status(director, loaded_at)
-    assert f"ago: TCP_CHECK {shown}".strip() + "<" in render_page(status, secrets)
+    status = read_status(director)
+    assert f"ago: TCP_CHECK {shown}".strip() + "<" in render_page(status, secrets, since)
     assert status["checker"]["services"][0]["servers"][1]["last_failure"]["text"] == shown
 
 

@@ -211,8 +211,11 @@ class Pools:
         self, service: plan_checks.Service, effects: tuple[pool_events.Effect, ...], *, stopping: bool = False
     ) -> None:
         """Log the changes of a pool, run the notify scripts and inform SNMP."""
+        kept = {effect.server for effect in effects if isinstance(effect, pool_events.ServerHeld)}
         for effect in effects:
-            log.info(*checker_status.describe(service, effect))
+            # A failed server that returns to the table counts as up for the notify scripts, but not for a reader.
+            if not (isinstance(effect, pool_events.ServerUp) and effect.server in kept):
+                log.info(*checker_status.describe(service, effect))
             self.notices.notify(service, effect)
         if not self.has_snmp:
             return

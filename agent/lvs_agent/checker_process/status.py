@@ -167,6 +167,8 @@ def _service(
         head["dns_pool"] = dns_pool
     if pool.has_one_primary:
         head["one_primary"] = True
+    if pool.floor_count:
+        head["floor"] = pool.floor_count
     if is_suspended:
         head["suspended"] = True
     block = service.block

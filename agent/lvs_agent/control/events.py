@@ -96,7 +96,7 @@ SERVER_HELD = _event(
 SERVER_FAILS_OPEN = _event(
     "server-fails-open",
     "2801051c0f224961ae3b13ac39827ebc",
-    "%s of %s fails and gets clients all the same, because no server passes its checks",
+    "%s of %s is down, and kept in service because no server passes its checks",
     "real_server virtual_server",
 )
 PRIMARY_KEPT = _event(
@@ -175,6 +175,9 @@ VRRP_PRIORITY = _event(
     "(%s) effective priority %d -> %d",
     "vrrp_instance from to",
 )
+TRACKED = _event("tracked", "8d0f6a3c52b94e7fa1c47e9b06d2f358", "%s %s %s", "kind name what")
+NOT_SERVED = _event("not-served", "e6b27c91f04a4d3b85f9a0c3d7148e62", "%s is not served: %s", "target text")
+SERVED_AGAIN = _event("served-again", "19c5e8d4a7f3462c9b0d5e2f81a6c7b4", "%s is served again", "target")
 VRRP_TAKEN = _event(
     "vrrp-addresses-taken",
     "a3d1165a531a4dec81f03b05c05c6f96",

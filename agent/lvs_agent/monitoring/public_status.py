@@ -33,6 +33,8 @@ _MIN_LENGTH = 4
 """A shorter secret is masked only as a whole word."""
 _RELOAD_TIME = 5.0
 """Seconds allowed for a new file to reach the checker, and for the checker's status to reach the listener."""
+_QUOTING = ("check", "tracked", "not-served")
+"""The events that quote a server."""
 _NEVER_QUOTED = (model.HttpUrl, model.GrpcCheck)
 """Their results have no text of the server. Masking a header's value such as `1` would only spoil addresses."""
 
@@ -88,8 +90,11 @@ def mask_tracked(status: Status, secrets: Iterable[str]) -> None:
             each["last"], each["output"] = mask(each["last"]), mask(each["output"])
 
 
-def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable[str]) -> None:
-    """Change a status in place, and add the key `events`."""
+def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable[str], known_since: float = 0) -> None:
+    """Change a status in place, and add the key `events`.
+
+    secrets: those of all files since the time `known_since`. An older result may quote others, so it is left out.
+    """
     mask, derived = make_mask(secrets), set(problems.collect(status))
     reported = [each for each in problems.read(status) if each not in derived]
     places = (_PLACE_AND_CODE.match(finding) for finding in status["config"]["last_refusal"])
@@ -106,12 +111,11 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
         for check in (check for server in service["servers"] for check in server["checks"] if "text" in check):
             check["text"] = mask(check["text"])
         for failure in (server["last_failure"] for server in service["servers"] if "last_failure" in server):
-            # An earlier file had other secrets.
-            is_of_this_file = status["time"] - failure["age"] >= status["config"]["loaded_at"] + _RELOAD_TIME
-            failure["text"] = mask(failure["text"]) if is_of_this_file else ""
+            is_known = status["time"] - failure["age"] >= known_since + _RELOAD_TIME
+            failure["text"] = mask(failure["text"]) if is_known else ""
     status["problems"] = [problem.as_status_row() for problem in problems.collect(status, reported)]
     status["events"] = [
-        {"time": each.time, "event": each.event, "text": mask(each.text) if each.event == "check" else each.text}
+        {"time": each.time, "event": each.event, "text": mask(each.text) if each.event in _QUOTING else each.text}
         for each in events
-        if each.event != "check" or each.time >= status["config"]["loaded_at"]  # an earlier file had other secrets
+        if each.event not in _QUOTING or each.time >= known_since
     ]

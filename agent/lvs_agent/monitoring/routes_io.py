@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import logging
+import math
 import os
 import time
 from functools import cache
@@ -113,13 +114,20 @@ class Routes:
         self._metrics = _Query(loop, status, self._read_metrics)
         self._page = _Query(loop, status, self._read_page)
         self._probe = _Query(loop, lambda then: status(then, "vrrp", PROBE_TIMEOUT), _read_probe, PROBE_PAUSE)
-        self._has_page, self._has_secrets = False, False
+        self._has_page = False
         self._secrets: frozenset[str] = frozenset()
+        """Those of every file since `_known_since`, because a server's last failure may quote an earlier one."""
+        self._known_since = math.inf
         self._cached_answers: Answers | None = None
 
-    def configure(self, document: model.Document, *, has_page: bool) -> None:
+    def configure(self, document: model.Document, *, has_page: bool, listens: bool = True) -> None:
         """Serve for this document from now on."""
-        self._document, self._has_page, self._cached_answers, self._has_secrets = document, has_page, None, False
+        self._document, self._has_page, self._cached_answers = document, has_page, None
+        self._known_since = min(self._known_since, time.time()) if listens else math.inf
+        if listens:
+            from . import public_status  # noqa: PLC0415 - see above
+
+            self._secrets |= public_status.find_secrets(document)
 
     def serve(self, request: Request, reply: Reply) -> None:
         """Answer one request, at once or later."""
@@ -139,7 +147,7 @@ class Routes:
     def _read_metrics(self, status: Status) -> Answers:
         from . import exporter_metrics, metrics, public_status  # noqa: PLC0415 - see above
 
-        public_status.mask_tracked(status, self._find_secrets())
+        public_status.mask_tracked(status, self._secrets)
         cluster = self._add_traffic(self._document, status)
         body = octets(metrics.render(status, cluster) + exporter_metrics.render(self._document, status, cluster))
         return lambda _request: Response(200, body, METRICS_TYPE)
@@ -151,7 +159,7 @@ class Routes:
         read_at = self._loop.now()
         status["time"], status["host"] = round(time.time(), 3), os.uname().nodename
         status["cluster"] = self._add_traffic(self._document, status)
-        public_status.make_public(status, self._list_events(), self._find_secrets())
+        public_status.make_public(status, self._list_events(), self._secrets, self._known_since)
         page = cache(lambda: view.View(status))
         as_json = cache(lambda: json.dumps(status, separators=(",", ":")).encode())
 
@@ -164,13 +172,6 @@ class Routes:
         self._cached_answers = answer
         self._loop.wake(self, read_at + reuse, self._forget)
         return answer
-
-    def _find_secrets(self) -> frozenset[str]:
-        from . import public_status  # noqa: PLC0415 - see above
-
-        if not self._has_secrets:  # the earlier ones stay: a check may have run with them since the reload
-            self._secrets, self._has_secrets = self._secrets | public_status.find_secrets(self._document), True
-        return self._secrets
 
     def _forget(self, _now: float) -> None:
         self._cached_answers = None

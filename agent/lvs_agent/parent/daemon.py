@@ -216,7 +216,7 @@ class Parent:
     def _apply_roles(self) -> None:
         """Start the children that the file needs, stop those it does not need, reload the others."""
         http = http_settings(self.config.document)
-        self.routes.configure(self.config.document, has_page=http.has_page)
+        self.routes.configure(self.config.document, has_page=http.has_page, listens=http.place is not None)
         self.exposition.configure(http.place, http.allowed)
         if self.server is not None:
             self.server.admit(self._callbacks.socket_group(self.config.document))

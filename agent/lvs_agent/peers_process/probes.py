@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge imp
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
+from ..control import events
 from ..measure.messages import MAX_ROWS, Probing, Row
 from ..measure.passes import Passes
 from ..peers.ability import Health
@@ -205,9 +206,9 @@ class Probes:
         for name, (state, text, _clients_connect) in self._published.items():
             had_failed = name in before and before[name][0] is State.FAILED
             if state is State.FAILED and not had_failed:
-                log.error("%s is not served: %s", name, text)
+                log.error(events.NOT_SERVED, name, text)
             elif state is State.SERVED and had_failed:
-                log.info("%s is served again", name)
+                log.info(events.SERVED_AGAIN, name)
         if before or self._published:
             rows = sorted(self._published.items(), key=lambda row: -_RANKS[row[1][0]])
             for director in self._cluster.peers:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
 
 from ..bfd_process.sessions import BfdSessions
-from ..control import keepalived_log
+from ..control import events, keepalived_log
 from ..link import state as link
 from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
@@ -148,7 +148,8 @@ class Tracking:
             up = int(self._check_verdicts[name])
             if self.verdicts["check", name] != up:
                 self.verdicts["check", name] = up
-                log.info("check %s is %s: %s", name, _verdict_text("check", up), self._check_texts.get(name, ""))
+                what = f"is {_verdict_text('check', up)}: {self._check_texts.get(name, '')}"
+                log.info(events.TRACKED, "check", name, what)
                 self._changed()
 
     def close(self) -> None:
@@ -210,7 +211,7 @@ class Tracking:
             self._late.discard(name)
             self._outputs[name] = (outputs or {}).get(ident, "")
             if status != self._exit_statuses.get(name):
-                log.info("script %s %s", name, _describe_exit(status))
+                log.info(events.TRACKED, "script", name, _describe_exit(status))
                 self._exit_statuses[name] = status
             if status == NOT_STARTED and self.scores[name].verdict is False:
                 continue
@@ -281,6 +282,7 @@ class Tracking:
             "failing": track.is_failing(each, verdict),
             "weight": each.weight,
             "reverse": each.reverse,
+            "yields": each.yields,
             "priority_change": change or 0,
             "fault": change is None and (verdict is None or not each.yields),
             "last": self._last(each.kind, each.name).get("last", ""),

@@ -23,7 +23,7 @@ MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.la
 PUBLIC = {
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
     "LastRun": "running",
-    "Tracked": "kind name state failing weight reverse priority_change fault unchecked",
+    "Tracked": "kind name state failing weight reverse yields priority_change fault unchecked",
     "Tracker": "verdict",
     "ProcessCount": "processes",
     "Instance": "state wants_master since since_seconds reason why priority_reasons interface virtual_router_id version priority "
@@ -45,7 +45,7 @@ PUBLIC = {
     "DrainingServer": "name connections",
     "DnsPool": "name type error age servers kept draining",
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
-    "dns_pool key one_primary suspended ports traffic",
+    "dns_pool key one_primary floor suspended ports traffic",
     "Service": "servers",
     "Drain": "server maintenance deferred since deadline seconds_left connections clients sessions",
     "RemovedServer": "service name connections sessions seconds_left cut_by",

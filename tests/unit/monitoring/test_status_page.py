@@ -187,8 +187,9 @@ def test_no_secret_is_public() -> None:
     status = make_status(
         service(*(server(text=each) for each in answers)), vrrp=routers, refusal=refusal, reported=[kept]
     )
-    logged = [recent.Entry(2.0, "check", answers[0]), recent.Entry(0.5, "check", "of an earlier file: hunter8")]
-    public_status.make_public(status, logged, secrets)
+    logged = [recent.Entry(2.0, event, answers[0]) for event in ("check", "tracked", "not-served")]
+    logged.append(recent.Entry(0.5, "check", "of an earlier file: hunter8"))
+    public_status.make_public(status, logged, secrets, known_since=1.0)
     assert "hunter" not in json.dumps(status)
     assert [each["code"] for each in status["problems"]] == ["vrrp-fault", "reload-refused", "new"]
     for rest in ("script x (exit status 1)", "a.conf:1:", "/a?********: HTTP status code 200", "530 x********x"):
