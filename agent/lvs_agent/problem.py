@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding impor
     lower_to_warning,
     make_finding,
     parse_status_row,
+    split_status_rows,
 )
 
 __all__ = [
@@ -25,4 +26,5 @@ __all__ = [
     "lower_to_warning",
     "make_finding",
     "parse_status_row",
+    "split_status_rows",
 ]

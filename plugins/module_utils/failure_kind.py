@@ -31,6 +31,24 @@ NO_CONNECTION = (FailureKind.UNREACHABLE, FailureKind.REFUSED)
 """The kinds of an attempt that has not reached the application."""
 
 
+_REMEDIES = {
+    FailureKind.UNREACHABLE: "make sure that the host is running, and that no firewall or route keeps the check out",
+    FailureKind.REFUSED: "start the service, let it listen on this address, or correct the port of the check",
+    FailureKind.SILENT: "look whether the application hangs or is overloaded; if it is only slow, raise the timeout",
+    FailureKind.STANDBY: "promote one of the servers, or bring the primary back",
+    FailureKind.NOT_ASKED: "give the check what it lacks on this director",
+}
+
+
+def suggest_remedy(kind: FailureKind, status: int = 0) -> str:
+    """Say what repairs a check that has failed in this way. status: the HTTP status code, if that is the reason."""
+    if status >= 500:
+        return "the server runs and reports an error: read its log, and look at its backends or its database"
+    if status:
+        return "correct the path, the host name or the expected status of the check, or restore that page"
+    return _REMEDIES.get(kind, "repair what the check has seen, or correct what it expects")
+
+
 def classify_errno(number: int | None) -> FailureKind:
     """Return what the error of a `connect`, or an ICMP error for a datagram, says about the server."""
     is_refusal = number in (errno.ECONNREFUSED, errno.ECONNRESET, errno.ECONNABORTED, errno.EPIPE)

@@ -21,13 +21,23 @@ LEFT_OUT = "left out"
 Severity = Literal["critical", "warning"]
 
 
-class ProblemRow(TypedDict):
-    """A finding in the list `problems` of the agent's status."""
-
+class _ProblemRow(TypedDict):
     code: str
     severity: Severity
     subject: str
+    """The first of `subjects`, or empty for a problem of the whole host."""
     text: str
+    """The cause with the names of its subjects."""
+
+
+class ProblemRow(_ProblemRow, total=False):
+    """One cause in the list `problems` of the agent's status. An agent of 1.4 lacks these keys."""
+
+    cause: str
+    """What is wrong, without the names of the subjects before it."""
+    remedy: str
+    subjects: list[str]
+    """All that it hits, such as services by their `name`, and virtual routers."""
 
 
 class Config(TypedDict):

@@ -93,7 +93,7 @@ def test_a_rising_server_shows_its_progress_and_why_it_failed(features):
     for text in (status_text.render(read_status(director), colour=False), render_page(read_status(director))):
         assert "1 of 2 successes" in text
         assert "last failure" in text
-        assert f"1 server down, rising (r1 {SERVER})" in text
+        assert "r1 is down, rising" in text
 
 
 def test_a_flapping_server_is_a_warning_until_it_is_steady():

@@ -312,7 +312,7 @@ def test_the_services_of_data_path_do_not_hide_that_all_servers_are_drained():
     director = start("data_path")
     for address in PRIMARIES:
         director.toggle_drain(address)
-    assert director.checker.writer.list_drained() == [f"[{VIP}]:tcp:80"]
+    assert "all-servers-drained" in director.list_problems()
 
 
 @pytest.mark.parametrize(("sysctl", "failed", "count"), [("0", ONE, 1), ("1", ONE, 0), ("0", "", 0)])

@@ -162,7 +162,7 @@ def run(
         reload,
         checker.status,
         problems=lambda: [
-            *list_problems(checker.runner.context, len(checker.plan.checks), checker.writer.list_drained()),
+            *list_problems(checker.runner.context, len(checker.plan.checks)),
             *checker.methods.list_problems(),
             *checker.settings.local_node.list_problems(),
             *checker.dns.list_problems(),

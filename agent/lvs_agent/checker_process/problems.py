@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..checks.upstream_io import list_lost_upstreams
@@ -15,11 +15,8 @@ if TYPE_CHECKING:
     from ..checks.context_io import Context
 
 
-def list_problems(context: Context, checks: int, drained: Iterable[str]) -> Iterator[Finding]:
-    """checks: how many the file has. drained: the virtual servers in which every server that is up is drained."""
-    for name in drained:
-        text = f"{name}: every server that is up is drained, so new connections are refused; see lvs-agent undrain"
-        yield make_finding("all-servers-drained", name, text)
+def list_problems(context: Context, checks: int) -> Iterator[Finding]:
+    """checks: how many the file has."""
     for name in list_lost_upstreams(context):
         text = f"{name}: no resolver gets an answer from its upstream, so clients get only cached and local names"
         yield make_finding("upstream-lost", name, text)

@@ -147,17 +147,6 @@ class TableWriter:
         if hashed:
             self._table.restore_order(entry for service in hashed for entry in self._entries(service))
 
-    def list_drained(self) -> list[str]:
-        """The virtual servers that could take new connections, but do not because of drains."""
-        if not self._drains.drains and not self._drains.files:
-            return []
-        names = []
-        for name, service in self._pools.plan.services.items():
-            drained = [Circumstances(self._drains.find_states(service, place.key)) for place in service.services]
-            if drained and not any(self._has_weight(service, circumstances) for circumstances in drained):
-                names += [name] if self._has_weight(service, Circumstances()) else []
-        return names
-
     def decide_servers(self, service: plan_checks.Service, *, as_master: bool = False) -> Decisions:
         """Return what the servers get. For a group, a drain counts if it holds in all kernel services, and a
         broken path if it does in any.
@@ -170,9 +159,6 @@ class TableWriter:
         drains = self._drains.find_drained(service)
         circumstances = circumstances._replace(drains=drains, broken_paths=broken, pin=pin)
         return self._decide(service, circumstances)
-
-    def _has_weight(self, service: plan_checks.Service, circumstances: Circumstances) -> bool:
-        return any(decision.weight for decision in self._decide(service, circumstances).values())
 
     def _decide(self, service: plan_checks.Service, circumstances: Circumstances) -> Decisions:
         return decide(service.pool, self._pools.states[service.name], self.weights_time, circumstances)

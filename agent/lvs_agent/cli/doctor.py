@@ -102,7 +102,7 @@ def examine_host(config: Config, socket_path: str) -> list[Finding]:
     # Outside its unit an agent is recognised by these children, which a file need not start.
     is_idle = status is not None and not {"vrrp", "checker"} & set(status["processes"])
     if "lvs-agent" in facts.engines or is_idle:
-        findings += engine_state.drop_confirmed(engine_state.check_status(status), findings)
+        findings += engine_state.drop_confirmed(engine_state.list_problems(status), findings)
     elif "keepalived" in facts.engines:
         findings += director_io.check_keepalived(expected)
     elif not facts.engines:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Callable, Literal, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_weight_as_master
 
-from ..problem import SEVERITIES
+from ..problem import SEVERITIES, split_status_rows
 from ..text import printable
 from .status_parts import read_announced, read_instances, read_services, read_vip_states
 
@@ -274,7 +274,7 @@ def _problem_counts(status: Status) -> Iterator[Sample]:
 
 
 def _problems(status: Status) -> Iterator[Sample]:
-    labels = ((row["code"], row["subject"], row["severity"]) for row in status.get("problems", ()))
+    labels = ((one.code, one.subject, one.severity) for one in split_status_rows(status.get("problems", ())))
     return ((each, 1.0) for each in dict.fromkeys(labels))
 
 

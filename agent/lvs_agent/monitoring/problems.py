@@ -11,23 +11,19 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names, list_status_rows
 
-from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, lower_to_warning, make_finding, parse_status_row
-from ..server_reason import ServerReason
-from . import status_tracking
-from .server_states import Impairment, find_impairment, is_unreachable
-from .status_parts import read_instances
-from .status_words import name_server, name_service
+from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
+from . import service_problems, status_tracking
+from .status_parts import read_instances, read_services
+from .status_words import name_service
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced, Service, Status
-
-_NAMED_SERVERS = 3
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced, ProblemRow, Status
 
 
 def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
-    """The problems that the processes have reported and those that follow from the status, the critical ones first."""
+    """The findings that the processes have reported and those that follow from the status, the critical ones first."""
     problems: list[Finding] = []
     for source in (_of_parent, _of_vrrp, _of_link, _of_segment, _of_checker):
         try:
@@ -37,14 +33,23 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
             problems.append(make_finding("status-incomplete", "", text))
     reported = [_name_rival(problem, status) for problem in reported]
     problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
-    return sorted(dict.fromkeys([*problems, *reported]), key=lambda problem: SEVERITIES.index(problem.severity))
+    named = dict.fromkeys(problem.name_subject() for problem in (*problems, *reported))
+    return sorted(named, key=lambda problem: SEVERITIES.index(problem.severity))
+
+
+def list_rows(status: Status, reported: Iterable[Finding] = ()) -> list[ProblemRow]:
+    """The key `problems` of the status: one row for each cause among these findings."""
+    return list_status_rows(collect(status, reported), name_services(status))
+
+
+def name_services(status: Status) -> dict[str, str]:
+    """The name for people of each service, by its subject."""
+    return {service["name"]: name_service(service) for service in read_services(status) if "name" in service}
 
 
 def read(status: Status) -> list[Finding]:
-    """The problems in the status of this or an earlier agent."""
-    if "problems" not in status:
-        return collect(status)
-    return [parse_status_row(row) for row in status["problems"]]
+    """The problems in a status, one for each cause."""
+    return [parse_status_row(row) for row in (status["problems"] if "problems" in status else list_rows(status))]
 
 
 def _name_rival(problem: Finding, status: Status) -> Finding:
@@ -98,8 +103,7 @@ def _of_standbys(status: Status) -> Iterator[Finding]:
     names = [name for name, request in requests.items() if request["asked"] == "standby"]
     if not names:
         return
-    listed = ", ".join(names[:_NAMED_SERVERS]) + (", ..." if len(names) > _NAMED_SERVERS else "")
-    text = f"this director is in standby for maintenance ({listed})"
+    text = f"this director is in standby for maintenance ({list_names(names)})"
     if any(instances[name]["state"] == "MASTER" for name in names if name in instances):
         text += ", and is MASTER until another one takes over"
     yield make_finding("in-standby", "", text)
@@ -163,11 +167,7 @@ def _of_checker(status: Status) -> Iterator[Finding]:
         yield make_finding("kernel-refuses", "", f"the kernel refuses {text}")
     if "announced" in checker:
         yield from _of_announcements(checker["announced"])
-    for service in checker.get("services", ()):
-        problems = list(_of_service(service))
-        yield from problems
-        if not any(problem.severity == CRITICAL for problem in problems):
-            yield from drop_covered(_of_servers(service), problems)
+    yield from service_problems.list_problems(checker.get("services", ()))
 
 
 def _of_announcements(announced: Announced) -> Iterator[Finding]:
@@ -185,55 +185,3 @@ def _of_announcements(announced: Announced) -> Iterator[Finding]:
             yield make_finding("not-announced", address, text)
         elif state != "announced":
             yield make_finding("announced-last-resort", address, f"{address} is advertised only as a last resort")
-
-
-def _of_servers(service: Service) -> Iterator[Finding]:
-    """List one problem for all servers of a service that are impaired in the same way."""
-    impaired: dict[Impairment, list[str]] = {}
-    for server in service["servers"]:
-        reasons = read_reasons(server)
-        impairment = find_impairment(service, server, reasons)
-        if impairment:
-            impaired.setdefault(impairment, []).append(name_server(server))
-        if server.get("flapping") and ServerReason.DRAINED not in reasons:
-            impaired.setdefault(Impairment("server-flapping", "flapping"), []).append(name_server(server))
-    for (code, word), names in impaired.items():
-        count = "1 server" if len(names) == 1 else f"{len(names):,} servers"
-        listed = ", ".join(names[:_NAMED_SERVERS]) + (", ..." if len(names) > _NAMED_SERVERS else "")
-        yield make_finding(code, service["name"], f"{name_service(service)}: {count} {word} ({listed})")
-
-
-def _of_service(service: Service) -> Iterator[Finding]:
-    name, title = service["name"], name_service(service)
-    primaries = [server["alive"] for server in service["servers"] if not server.get("backup")]
-    backups = [server["alive"] for server in service["servers"] if server.get("backup")]
-    sorry = "; the sorry server serves" if service["sorry_server"] and service["sorry_server"]["in"] else ""
-    weighted = list(filter(read_weight_as_master, service["servers"]))
-    used = [server for server in weighted if server["alive"]]
-    kept = [server for server in weighted if server.get("held")]
-    if used and "backup_pool" in service and service["backup_pool"]["in"]:
-        text = f"{title}: the backup servers serve; {sum(primaries)} of {len(primaries)} primary servers are up"
-        yield make_finding("backup-pool-serves", name, text)
-    elif kept and len(kept) == len(weighted):
-        up = sum(server["alive"] and not server.get("held") for server in service["servers"])
-        effect = (
-            "the last primary keeps" if service.get("one_primary") else "it fails open, so servers that are down get"
-        )
-        text = f"{title}: {up} of {len(service['servers'])} up; {effect} its clients"
-        finding = make_finding("all-servers-down", name, text)
-        yield finding if any(map(is_unreachable, kept)) else lower_to_warning(finding)
-    elif primaries and not any(primaries):
-        text = (
-            "every primary server is down, and no backup server can serve" if any(backups) else "every server is down"
-        )
-        yield make_finding("all-servers-down", name, f"{title}: {text}{sorry}")
-    elif not service["quorum_up"]:
-        yield make_finding("no-quorum", name, f"{title}: no quorum{sorry}")
-    elif not used:
-        up = sum(primaries) + sum(backups)
-        yield make_finding("no-server", name, f"{title}: {up} of {len(service['servers'])} up, none takes connections")
-    elif backups and not any(backups):
-        yield make_finding("backup-pool-down", name, f"{title}: every backup server is down")
-    if used and all(any(check.get("ok") is False for check in server["checks"]) for server in used):
-        text = f"{title}: every server that gets clients failed its last check, and stays in only until its retries end"
-        yield make_finding("checks-failing", name, text)

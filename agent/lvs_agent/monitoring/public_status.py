@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import Declared, keywords
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import split_status_rows
 
 from . import problems
 from .status_parts import read_acquisitions, read_instances, read_services, read_trackers
@@ -96,7 +97,7 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
     secrets: those of all files since the time `known_since`. An older result may quote others, so it is left out.
     """
     mask, derived = make_mask(secrets), set(problems.collect(status))
-    reported = [each for each in problems.read(status) if each not in derived]
+    reported = [each for each in split_status_rows(status.get("problems", ())) if each not in derived]
     places = (_PLACE_AND_CODE.match(finding) for finding in status["config"]["last_refusal"])
     status["config"]["last_refusal"] = [place[0] if place else "the file cannot be read" for place in places]
     results: list[LastRun] = [each for instance in read_instances(status).values() for each in instance["tracked"]]
@@ -113,7 +114,7 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
         for failure in (server["last_failure"] for server in service["servers"] if "last_failure" in server):
             is_known = status["time"] - failure["age"] >= known_since + _RELOAD_TIME
             failure["text"] = mask(failure["text"]) if is_known else ""
-    status["problems"] = [problem.as_status_row() for problem in problems.collect(status, reported)]
+    status["problems"] = problems.list_rows(status, reported)
     status["events"] = [
         {"time": each.time, "event": each.event, "text": mask(each.text) if each.event in _QUOTING else each.text}
         for each in events

@@ -55,14 +55,15 @@ def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
     for each in instance.get("tracked", ()):
         start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", _describe_last(each)
         if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
-            yield make_finding("tracked-failing", name, f"{start} {NOT_STARTED_TEXT} and so detects no failure")
+            text = f"{start} {NOT_STARTED_TEXT} and so detects no failure"
+            yield make_finding("tracked-failing", name, text, "restore the script's file, and make it executable")
         elif each["failing"] and not each["fault"]:
             result = f"{each['state']} ({last})" if last else each["state"]
             text = f"{start} is {result}: it is {instance['state']} with priority {instance['effective_priority']}"
             yield make_finding("tracked-failing", name, text)
         if each["state"] == LEFT_OUT:
-            text = f"{start} is left out and so detects no failure ({last}); repair it and reload"
-            yield make_finding("tracked-unchecked", name, text)
+            text = f"{start} is left out and so detects no failure ({last})"
+            yield make_finding("tracked-unchecked", name, text, "repair the script, and reload")
         elif each["kind"] == "check" and each.get("unchecked"):
             text = f"{start} cannot be checked ({last}); it stays {each['state']} until that is repaired"
             yield make_finding("tracked-unchecked", name, text)

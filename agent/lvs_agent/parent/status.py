@@ -130,9 +130,5 @@ class Statuses:
                 pending.mark_silent(name)
             parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
             whole: Any = {**pending.status, **parts}
-            all_problems = problems.collect(whole, pending.problems)
-            pending.on_status(
-                join_parts(
-                    {**pending.status, "problems": [problem.as_status_row() for problem in all_problems]}, pending.parts
-                )
-            )
+            own = {**pending.status, "problems": problems.list_rows(whole, pending.problems)}
+            pending.on_status(join_parts(own, pending.parts))

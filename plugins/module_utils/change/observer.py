@@ -22,6 +22,7 @@ from ..health import engine_state
 from ..host import ipvs_table
 from ..host.ipvs_table_io import read_table_text
 from ..interfaces import InterfaceError, read_interfaces
+from ..problems.finding import make_finding
 from ..segment.listener import SegmentListener
 from ..segment.loop import Loop
 from .snapshot_io import own_addresses, run
@@ -240,10 +241,14 @@ def read_engine(*, ask_keepalived: bool, unit: tuple[str, int, int] | None = Non
 
 def parse_status(status: Status | None, restarts: int = 0) -> View:
     """Return the part of a View that the agent's status has. restarts: how often systemd has restarted the agent."""
-    stuck = tuple(engine_state.list_stuck_parts(status))
+    problems = tuple(engine_state.list_problems(status))
     if status is None:
-        return View("agent", restarts, stuck)
-    vrrp, checker = status.get("vrrp"), status.get("checker")
+        return View("agent", restarts, problems)
+    vrrp, checker, peers = status.get("vrrp"), status.get("checker"), status.get("peers")
+    stuck = [problem for problem in problems if problem.code in engine_state.STUCK]
+    for vip, share in peers["shares"].items() if peers else ():
+        if share["broken"]:  # by the kernel. Other trouble is to be expected while directors change one at a time.
+            stuck.append(make_finding("share-failed", vip, f"active_active fails for {vip}: {share['trouble']}"))
     instances = vrrp.get("instances", {}) if vrrp else {}
     tracking = vrrp.get("tracking", {}) if vrrp else {}
     processes = status.get("processes", {}).values()
@@ -251,7 +256,7 @@ def parse_status(status: Status | None, restarts: int = 0) -> View:
     return View(
         "agent",
         restarts + sum(int(process.get("deaths") or 0) for process in processes),
-        stuck,
+        tuple(stuck),
         {name: instance["state"] for name, instance in instances.items()},
         scripts=_verdicts(tracking, "script"),
         checks=_verdicts(tracking, "check"),
@@ -260,7 +265,7 @@ def parse_status(status: Status | None, restarts: int = 0) -> View:
         reasons=engine_state.explain_servers(status),
         faults=_describe_faults(instances),
         replicas=frozenset(name for name, instance in instances.items() if _is_replica(instance, tracking)),
-        problems=tuple(engine_state.list_problems(status)) if is_complete else None,
+        problems=problems if is_complete else None,
     )
 
 

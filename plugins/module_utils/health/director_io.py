@@ -91,8 +91,6 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     table, reasons = (
         _examine_servers(expected, table, engine_state.explain_servers(status or {})) if engine else (table, {})
     )
-    if all(service["address"] in holds for service in expected["services"] if service["suspended"]):
-        findings += engine_state.check_first_results(status or {})
     findings += of_host
     findings += _check_ports(expected, options.ports, facts)
     digest = file_io.digest(file_io.content(options.path) or b"")
@@ -328,7 +326,7 @@ def _read_engine(
     if engine != "agent":
         return {}, []
     instances = engine_state.parse_status(status or {}, expected["routers"])
-    return instances, engine_state.check_status(status)
+    return instances, engine_state.list_problems(status)
 
 
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:

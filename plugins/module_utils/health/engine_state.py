@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from ..check_name import name_check
 from ..problems.catalogue import look_up
 from ..problems.declaration import Source
-from ..problems.finding import drop_covered, lower_to_warning, make_finding, parse_status_row
+from ..problems.finding import lower_to_warning, make_finding, split_status_rows
 from ..service_key import ServerKey, ServiceKey
 from ..text import printable
 from .records import WARNING, Finding, name_service
@@ -21,7 +21,8 @@ if TYPE_CHECKING:
     from ..status_types import Status
     from .records import Instance, Router
 
-_RESTORE = "restore the script's file; until then it counts as a success"
+STUCK = ("engine-stuck", "process-down", "process-starting", "no-ipvs")
+"""The codes of an agent with a part that does not work."""
 
 
 def parse_status(status: Mapping[str, Any], routers: Sequence[Router]) -> dict[str, Instance]:
@@ -46,44 +47,11 @@ def _explain_faults(instance: Mapping[str, Any]) -> list[str]:
     return [f"{one}: {printable(results[one])}" if results.get(one) else one for one in instance["faults"]]
 
 
-def list_stuck_parts(status: Status | None) -> Iterator[Finding]:
-    """List the parts of a running agent that do not work. status None: the agent does not respond."""
+def list_problems(status: Status | None) -> list[Finding]:
+    """List the problems of a running agent, one for each subject. status None: it does not respond."""
     if status is None:
-        yield make_finding("engine-stuck", "", "lvs-agent does not respond on its socket")
-        return
-    for name, process in status.get("processes", {}).items():
-        if process.get("silent") or not process.get("ready"):
-            yield make_finding("engine-stuck", name, f"lvs-agent's {name} process is not ready")
-    checker, peers = status.get("checker"), status.get("peers")
-    if checker and checker.get("kernel", "ok") != "ok":
-        cause = f"lvs-agent cannot update the kernel's IPVS table: {checker['kernel']}"
-        yield make_finding("engine-stuck", "", cause, look_up("no-ipvs").remedy)
-    if not peers:
-        return
-    for address, share in peers.get("shares", {}).items():
-        if share.get("broken"):
-            cause = f"active_active does not work for {address}: {share['trouble']}"
-            yield make_finding("engine-stuck", address, cause, look_up("share-failed").remedy)
-
-
-def list_problems(status: Status) -> list[Finding]:
-    """List the problems that the agent reports."""
-    return [parse_status_row(row) for row in status.get("problems", ())]
-
-
-def check_status(status: Status | None) -> list[Finding]:
-    """Findings about a running agent itself. status None: it does not answer."""
-    findings = [finding for finding in list_stuck_parts(status) if finding.subject in ("", "vrrp", "checker")]
-    if status is None:
-        return findings
-    vrrp = status.get("vrrp")
-    unchecked = [
-        make_finding("tracked-unchecked", name, f"{name} tracks script {item['name']}, which {item['last']}", _RESTORE)
-        for name, instance in (vrrp["instances"].items() if vrrp else ())
-        for item in instance.get("tracked", ())
-        if item["kind"] == "script" and item.get("unchecked") and item["state"] == "up"
-    ]
-    return [*findings, *unchecked, *drop_covered(list_problems(status), findings)]
+        return [make_finding("engine-stuck", "", "lvs-agent does not respond on its socket")]
+    return split_status_rows(status.get("problems", ()))
 
 
 def drop_confirmed(of_engine: Sequence[Finding], of_host: Sequence[Finding]) -> list[Finding]:
@@ -106,7 +74,7 @@ def adapt_to_verdict(of_engine: Sequence[Finding], status: Status | None) -> Ite
         declared = look_up(finding.code)
         if declared.not_in_verdict:
             continue
-        is_outage = not declared.no_outage and Source.HOST not in declared.sources
+        is_outage = declared.fails_clients and Source.HOST not in declared.sources
         adapted = finding if is_outage else lower_to_warning(finding)
         if key := keys.get(finding.subject):
             name = name_service(ServiceKey.parse(key))
@@ -122,20 +90,6 @@ def reaches_routers(status: Status | None) -> bool:
         return True
     sessions = announced["routers"].values()
     return announced.get("daemon", "ok") == "ok" and (not sessions or "Established" in sessions)
-
-
-def check_first_results(status: Mapping[str, Any]) -> list[Finding]:
-    """A finding if all servers of a service count as up only because their checks have not run yet."""
-    names = []
-    for service in (status.get("checker") or {}).get("services", ()):
-        checks = [server["checks"] for server in service["servers"] if server["alive"]]
-        if checks and all(any(not one["has_run"] and "ok" not in one for one in each) for each in checks):
-            names.append(service["name"])
-    if not names:
-        return []
-    more = f" and of {len(names) - 1} more" if names[1:] else ""
-    cause = f"the checks of {names[0]}{more} have not run yet, and may still take every server out"
-    return [Finding(WARNING, "checks-pending", cause, "run lvs.cluster.verify after delay_loop seconds (default 60)")]
 
 
 def list_overrides(status: Mapping[str, Any]) -> list[str] | None:

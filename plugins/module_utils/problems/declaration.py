@@ -50,21 +50,17 @@ class Code(NamedTuple):
     """The names under which other commands report the same fault."""
     covered_by: tuple[str, ...] = ()
     """Other codes whose findings tell of this fault too, so that one list does not need both."""
-    no_outage: str = ""
-    """Why the verdict gives only a warning when a director that gets clients reports this ERROR."""
+    fails_clients: bool = False
+    """On a director that gets clients, this ERROR proves that they fail. The verdict lowers any other one that a
+    director reports: another director may serve, and the verdict sees for itself whether clients are served."""
     not_in_verdict: str = ""
     """Why the verdict leaves this WARNING of the agent out."""
     patience: float | None = None
     """The guard reverts a change after which the fault lasts this many seconds. None: it does not."""
     ends_with_election: bool = False
     """The patience is at most the time of a VRRP election."""
-    no_revert: str = ""
-    """Why the guard keeps a change after which the agent reports this ERROR."""
     is_requested: bool = False
     """The operator has asked for it. `doctor` gives a note, or `drain; deploy; doctor && undrain` would stop."""
 
 
-OBSERVED = "its effect on clients is observed directly"
-REDUNDANT = "another director or server may serve the clients"
-OUTSIDE_REVISION = "it comes from a setting that another program has made"
 IN_LINES = "the lines for VIPs and services show the state"

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, OBSERVED, REDUNDANT, WARNING, Code, Source
+from .declaration import ERROR, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -27,9 +27,8 @@ CODES = (
         "engine-stuck",
         ERROR,
         Source.HOST | Source.GUARD,
-        "The agent does not respond, one of its processes is not ready, or it cannot program the kernel.",
+        "The agent does not respond on its socket.",
         "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause",
-        no_outage=OBSERVED,
         patience=2.0,
     ),
     Code(
@@ -38,8 +37,6 @@ CODES = (
         Source.AGENT,
         "A process of the agent is gone or does not respond.",
         "systemctl restart lvs-agent; `journalctl -u lvs-agent` has the cause",
-        covered_by=("engine-stuck",),
-        no_outage=OBSERVED,
         patience=2.0,
     ),
     Code(
@@ -64,8 +61,6 @@ CODES = (
         "The director cannot forward packets or run checks, or a tracked object fails, so it drops "
         "to priority 1 and lets another director take over.",
         "repair the cause that the message names",
-        no_outage=REDUNDANT,
-        no_revert="its cause is reported under a separate code",
     ),
     Code(
         "nothing-configured",
@@ -216,7 +211,7 @@ CODES = (
         Source.AGENT,
         "A process of the agent is not ready yet.",
         "wait; if it lasts, `journalctl -u lvs-agent` has the cause",
-        covered_by=("engine-stuck",),
+        patience=2.0,
     ),
     Code(
         "agent-stopping",
@@ -224,7 +219,5 @@ CODES = (
         Source.AGENT,
         "The agent is stopping.",
         "systemctl start lvs-agent",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
 )

@@ -37,14 +37,14 @@ def explain_code(code: Code) -> str:
     if code.aliases:
         lines.append(f"Also called: {', '.join(code.aliases)}")
     lines.append(f"Reported by: {', '.join(list_reporters(code))}")
-    if code.no_outage:
-        lines.append(f"When a director reports it, the verdict only warns: {code.no_outage}.")
+    if code.level == ERROR and code.sources & (Source.AGENT | Source.HOST) and not code.fails_clients:
+        lines.append("When a director reports it, the verdict only warns, and tests whether clients are served.")
     if code.not_in_verdict:
         lines.append(f"The verdict leaves it out: {code.not_in_verdict}.")
-    if code.no_revert:
-        lines.append(f"By itself it does not cause a change to be reverted: {code.no_revert}.")
     if code.patience is not None:
         lines.append(f"A change that causes it is reverted {_describe_patience(code)}.")
+    elif code.level == ERROR and Source.AGENT in code.sources:
+        lines.append("By itself it does not cause a change to be reverted.")
     return "\n".join(lines)
 
 

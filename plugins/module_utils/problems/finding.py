@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
+from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from .catalogue import look_up
@@ -17,10 +18,13 @@ if TYPE_CHECKING:
 CRITICAL: Severity = "critical"
 """The word of the status and the metrics for the level ERROR."""
 SEVERITIES: tuple[Severity, ...] = (CRITICAL, "warning")
+_NAMED = 3
+"""The most subjects that one text names."""
+_NO_TITLES: Mapping[str, str] = MappingProxyType({})
 
 
 class Finding(NamedTuple):
-    """One fault that exists now."""
+    """One fault of one subject that exists now. Readers show those with the same cause as one: see `merge_causes`."""
 
     level: str
     code: str
@@ -46,6 +50,11 @@ class Finding(NamedTuple):
         """Return the finding with its subject in the cause."""
         return self if self.subject in self.cause else self._replace(cause=f"{self.subject}: {self.cause}")
 
+    def omit_subject(self) -> Finding:
+        """Undo `name_subject`."""
+        bare = self.cause.removeprefix(f"{self.subject}: ")
+        return self if self.subject in bare else self._replace(cause=bare)
+
     def on(self, host: str) -> Finding:
         """Return the finding as one about this host."""
         return self._replace(host=host)
@@ -57,7 +66,7 @@ class Finding(NamedTuple):
 
     def as_status_row(self) -> ProblemRow:
         """Return the JSON of `lvs-agent status`."""
-        return {"code": self.code, "severity": self.severity, "subject": self.subject, "text": self.cause}
+        return list_status_rows([self])[0]
 
     def as_doctor_row(self) -> dict[str, str]:
         """Return the JSON of `lvs-agent doctor`."""
@@ -79,10 +88,65 @@ def lower_to_warning(finding: Finding) -> Finding:
     return finding._replace(level=WARNING)
 
 
+def list_names(names: Sequence[str]) -> str:
+    """Format the first few names, and count the others."""
+    return ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED:,} more" if names[_NAMED:] else "")
+
+
+def _group_by_cause(findings: Iterable[Finding]) -> dict[Finding, list[str]]:
+    """Return the subjects of each cause, which is a finding without one."""
+    subjects: dict[Finding, dict[str, None]] = {}
+    for finding in findings:
+        subjects.setdefault(finding.omit_subject()._replace(subject=""), {})[finding.subject] = None
+    return {cause: list(filter(None, names)) for cause, names in subjects.items()}
+
+
+def _name_subjects(cause: Finding, subjects: Sequence[str], titles: Mapping[str, str]) -> Finding:
+    unnamed = [titles.get(subject, subject) for subject in subjects if subject not in cause.cause]
+    text = f"{list_names(unnamed)}: {cause.cause}" if unnamed else cause.cause
+    return cause._replace(cause=text, subject=subjects[0] if subjects else "")
+
+
+def merge_causes(findings: Iterable[Finding], titles: Mapping[str, str] = _NO_TITLES) -> list[Finding]:
+    """Return one finding for each cause, which names all its subjects and hosts. titles: better names of subjects."""
+    hosts: dict[Finding, list[str]] = {}
+    for cause, subjects in _group_by_cause(findings).items():
+        hosts.setdefault(_name_subjects(cause, subjects, titles).on(""), []).append(cause.host)
+    return [finding.on(list_names(list(filter(None, names)))) for finding, names in hosts.items()]
+
+
+def list_status_rows(findings: Iterable[Finding], titles: Mapping[str, str] = _NO_TITLES) -> list[ProblemRow]:
+    """Return the key `problems` of the status, with one row for each cause."""
+    rows: list[ProblemRow] = []
+    for cause, subjects in _group_by_cause(findings).items():
+        named = _name_subjects(cause, subjects, titles)
+        rows.append(
+            {
+                "code": cause.code,
+                "severity": cause.severity,
+                "subject": named.subject,
+                "text": named.cause,
+                "cause": cause.cause,
+                "remedy": cause.remedy,
+                "subjects": subjects,
+            }
+        )
+    return rows
+
+
 def parse_status_row(row: ProblemRow) -> Finding:
-    """Return the finding for a problem in the agent's status."""
+    """Return a problem in the agent's status as one finding, which names all its subjects."""
     level = ERROR if row["severity"] == CRITICAL else WARNING
-    return make_finding(row["code"], row["subject"], row["text"])._replace(level=level)
+    return make_finding(row["code"], row["subject"], row["text"], row.get("remedy", ""))._replace(level=level)
+
+
+def split_status_rows(rows: Iterable[ProblemRow]) -> list[Finding]:
+    """Return a finding for each subject of each problem in the agent's status."""
+    return [
+        parse_status_row(row)._replace(cause=row.get("cause", row["text"]), subject=subject).name_subject()
+        for row in rows
+        for subject in row.get("subjects") or [row["subject"]]
+    ]
 
 
 def drop_covered(findings: Iterable[Finding], listed: Iterable[Finding]) -> list[Finding]:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, OBSERVED, OUTSIDE_REVISION, WARNING, Code, Source
+from .declaration import ERROR, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -14,7 +14,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "A director lacks an interface that its configuration names.",
         "correct the name, or set dynamic_interfaces if the interface comes later",
-        no_outage=OBSERVED,
     ),
     Code(
         "no-such-address",
@@ -22,7 +21,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "A director without dynamic_interfaces lacks a source address that its configuration names.",
         "use an address that `ip address` shows there",
-        no_outage=OBSERVED,
     ),
     Code(
         "no-such-unit",
@@ -30,7 +28,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "A director lacks a systemd unit that it is to track.",
         "correct the name, or install the service",
-        no_outage=OBSERVED,
     ),
     Code(
         "module-missing",
@@ -38,7 +35,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "ip_vs or the module of a scheduler cannot be loaded.",
         "install the modules of the running kernel, or choose another `lvs_sched`; `modprobe` shows the error",
-        no_outage=OBSERVED,
     ),
     Code(
         "nft-missing",
@@ -46,7 +42,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "A director lacks the program nft, which `snat` and `ports` need.",
         "install the package nftables",
-        no_outage=OBSERVED,
     ),
     Code(
         "no-packet-filter",
@@ -61,7 +56,6 @@ CODES = (
         Source.HOST | Source.PREFLIGHT,
         "Another program's firewall rule sets or tests the mark of a service with `ports`.",
         "give the service a free number with `fwmark`, or remove that rule",
-        no_outage=OBSERVED,
     ),
     Code(
         "link-down",
@@ -69,7 +63,6 @@ CODES = (
         Source.HOST,
         "The interface of a virtual router is down.",
         "set the interface up, and check its cable",
-        no_outage=OBSERVED,
     ),
     Code(
         "outside-network",
@@ -84,7 +77,7 @@ CODES = (
         Source.AGENT | Source.HOST,
         "IP forwarding is off, so the responses of NAT servers reach no client.",
         "set the sysctl to 1, or run lvs.cluster.site",
-        no_revert=OUTSIDE_REVISION,
+        fails_clients=True,
     ),
     Code(
         "rp-filter",
@@ -92,6 +85,7 @@ CODES = (
         Source.HOST | Source.PLAY,
         "Strict rp_filter drops the packets of clients on a macvlan or a tunnel.",
         "set rp_filter of that interface to 2",
+        fails_clients=True,
     ),
     Code(
         "vrrp-blocked",
@@ -99,7 +93,6 @@ CODES = (
         Source.HOST,
         "The firewall drops the adverts of other directors.",
         "accept IP protocol 112 from the other directors, or let director_firewall do it",
-        no_outage=OBSERVED,
     ),
     Code(
         "port-closed",
@@ -107,6 +100,7 @@ CODES = (
         Source.HOST | Source.PLAY,
         "The firewall of a director or real server drops the port of a service.",
         "open the port, or set lvs_open_ports: true",
+        fails_clients=True,
     ),
     Code(
         "answers-blocked",
@@ -114,7 +108,7 @@ CODES = (
         Source.AGENT | Source.HOST,
         "A director's firewall does not forward the responses of NAT servers.",
         "run lvs.cluster.site, or accept them in the forward chain",
-        no_revert=OUTSIDE_REVISION,
+        fails_clients=True,
     ),
     Code(
         "mark-not-set",
@@ -123,6 +117,7 @@ CODES = (
         "No firewall rule sets the mark of a service with `fwmark` or `ports`.",
         "run lvs.cluster.site for `ports`; add the rule for `fwmark`",
         patience=2.0,
+        fails_clients=True,
     ),
     Code(
         "snat-missing",
@@ -131,6 +126,7 @@ CODES = (
         "A director lacks the rule or the sysctl of `snat`.",
         "run lvs.cluster.site",
         patience=2.0,
+        fails_clients=True,
     ),
     Code(
         "conntrack",
@@ -138,7 +134,7 @@ CODES = (
         Source.AGENT | Source.HOST,
         "The firewall drops packets of DR or TUN clients as invalid.",
         "run lvs.cluster.site, or exempt the service from connection tracking",
-        no_revert=OUTSIDE_REVISION,
+        fails_clients=True,
     ),
     Code(
         "conntrack-full",

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, REDUNDANT, WARNING, Code, Source
+from .declaration import ERROR, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -81,11 +81,10 @@ CODES = (
     Code(
         "share-failed",
         ERROR,
-        Source.AGENT,
+        Source.AGENT | Source.GUARD,
         "This director cannot take its share of the clients of an active_active VIP.",
         "repair the cause that the message names",
-        no_outage=REDUNDANT,
-        no_revert="directors change one at a time; rules that the kernel refuses count as `engine-stuck`",
+        patience=2.0,
     ),
     Code(
         "share-fallback",
@@ -107,8 +106,6 @@ CODES = (
         Source.AGENT,
         "A BGP session is down, so that router gets no routes.",
         "`birdc show protocols all` has the last error",
-        no_outage=REDUNDANT,
-        no_revert="a new session may wait for its router",
     ),
     Code(
         "routing-daemon-down",
@@ -116,8 +113,6 @@ CODES = (
         Source.AGENT,
         "No routing daemon runs, or BIRD does not respond, so the routers get no routes.",
         "systemctl restart bird, or start the routing daemon that you use",
-        no_outage=REDUNDANT,
-        no_revert="the routing daemon is set up by a step of its own",
     ),
     Code(
         "not-announced",
@@ -125,8 +120,6 @@ CODES = (
         Source.AGENT,
         "This director has withdrawn a VIP; others may still advertise it.",
         "`lvs-agent announce` ends a withdrawal; otherwise repair the services of that VIP",
-        no_outage=REDUNDANT,
-        no_revert="a new VIP waits for its checks, and the loss of servers is observed directly",
     ),
     Code(
         "announced-last-resort",

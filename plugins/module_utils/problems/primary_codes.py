@@ -15,8 +15,6 @@ CODES = (
         "With one_primary, a second server passes beside the primary. It gets no clients, but may have other data.",
         "make it a replica or stop it. MySQL needs a grant to show that. If both have all writes, write"
         " `same_data: true`",
-        no_outage="the clients stay with one primary",
-        no_revert="the servers' roles are no effect of a change",
     ),
     Code(
         "primary-unknown",
@@ -24,7 +22,7 @@ CODES = (
         Source.AGENT,
         "With one_primary, clients are refused although a server passes, because it may lack acknowledged writes.",
         "bring the last primary back, or promote a replica. The message says how to choose this server instead",
-        no_revert="the servers' roles are no effect of a change",
+        fails_clients=True,
     ),
     Code(
         "role-unchecked",

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, OBSERVED, WARNING, Code, Source
+from .declaration import ERROR, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -23,8 +23,6 @@ CODES = (
         "Requests through the master, or those that reach one real server, keep failing.",
         "run `lvs-agent doctor` on the master; if only the backup is blocked, allow its requests or set peer_probe off",
         covered_by=("probe-failed",),
-        no_outage=OBSERVED,
-        no_revert="its requests may be older than the change",
     ),
     Code(
         "probe-broken",

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, OUTSIDE_REVISION, WARNING, Code, Source
+from .declaration import ERROR, FOREVER, IN_LINES, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -13,9 +13,7 @@ CODES = (
         ERROR,
         Source.AGENT | Source.PLAY | Source.GUARD,
         "No real server of a service gets clients. They go to its sorry server, if it has one.",
-        "start or undrain the real servers, or correct their check or weight",
-        covered_by=("all-servers-drained",),
-        no_outage=OBSERVED,
+        "repair or undrain the real servers, or correct their check or weight",
         patience=0.3,
     ),
     Code(
@@ -24,10 +22,8 @@ CODES = (
         Source.AGENT,
         "Every real server of a service fails its checks. This is only a warning if the "
         "service fails open to servers that can be reached.",
-        "start the service on the real servers and let the director reach it, or correct its check",
+        "repair what the check has seen, or correct the check",
         covered_by=("no-server",),
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "dns-failed",
@@ -72,8 +68,6 @@ CODES = (
         "Every real server that is up is drained, so new connections are refused.",
         "end a drain with `lvs-agent undrain`",
         covered_by=("no-server",),
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "no-quorum",
@@ -81,8 +75,6 @@ CODES = (
         Source.AGENT,
         "The healthy servers' weights do not reach a service's quorum.",
         "repair the servers, or lower quorum",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "server-lost",
@@ -153,7 +145,7 @@ CODES = (
     Code(
         "checks-pending",
         WARNING,
-        Source.PLAY,
+        Source.AGENT,
         "A service's servers are up only because no check has run yet.",
         "look again after delay_loop seconds (default 60)",
     ),
@@ -170,7 +162,6 @@ CODES = (
         Source.AGENT,
         "Checks cannot be made on this director, and keep their last results.",
         "provide what they lack, such as the address of bindto or a usable client certificate",
-        no_outage=OBSERVED,
         patience=2.0,
     ),
     Code(
@@ -186,8 +177,6 @@ CODES = (
         Source.AGENT,
         "The agent cannot use the kernel's IPVS table.",
         "load the module ip_vs, and give the agent CAP_NET_ADMIN",
-        covered_by=("engine-stuck",),
-        no_outage=OBSERVED,
         patience=2.0,
     ),
     Code(
@@ -196,7 +185,6 @@ CODES = (
         Source.AGENT,
         "The kernel refuses a service, a server or a setting of IPVS.",
         "load the module of the scheduler, or remove what this kernel does not support",
-        no_outage=OBSERVED,
         patience=2.0,
     ),
     Code(
@@ -206,8 +194,6 @@ CODES = (
         "Another program keeps deleting services or servers from the IPVS table, and clients fail until each repair. "
         "This is only a warning after 45 s without a deletion.",
         "give kube-proxy the VIPs in --ipvs-exclude-cidrs, or stop the other program",
-        no_outage=OBSERVED,
-        no_revert=OUTSIDE_REVISION,
     ),
     Code(
         "address-missing",
@@ -215,7 +201,6 @@ CODES = (
         Source.AGENT | Source.DOCTOR | Source.PLAY,
         "A DR or TUN server does not have the VIP.",
         "run lvs.cluster.site with this host among the real servers",
-        no_revert=OBSERVED,
     ),
     Code(
         "other-network",
@@ -230,8 +215,6 @@ CODES = (
         Source.AGENT | Source.DOCTOR | Source.PLAY,
         "A director that is also a real server balances the packets from the master a second time.",
         "set lvs_sync_daemon and net.ipv4.vs.backup_only",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "local-node-both-daemons",
@@ -274,6 +257,7 @@ CODES = (
         Source.DOCTOR | Source.PLAY,
         "Nothing listens on the port of a service.",
         "start the service",
+        fails_clients=True,
     ),
     Code(
         "bound-elsewhere",
@@ -281,6 +265,7 @@ CODES = (
         Source.DOCTOR | Source.PLAY,
         "A service does not listen on the address to which clients connect.",
         "let it listen on the VIP too, or on all addresses",
+        fails_clients=True,
     ),
     Code(
         "udp-wildcard",
@@ -316,8 +301,7 @@ CODES = (
         WARNING,
         Source.AGENT,
         "Some real servers of a service fail their checks, and others serve.",
-        "repair them; `lvs-agent status` has the result of each check",
-        covered_by=("backup-pool-serves", "all-servers-down"),
+        "repair what the check has seen, or correct the check",
         not_in_verdict=IN_LINES,
     ),
     Code(
@@ -325,8 +309,7 @@ CODES = (
         WARNING,
         Source.AGENT,
         "A real server failed its last check, and gets clients until its retries end.",
-        "repair or drain it; `lvs-agent status` has the result of each check",
-        covered_by=("checks-failing",),
+        "repair or drain it",
         not_in_verdict="it connects to the server itself, and reports `dead-server`",
     ),
     Code(
@@ -341,7 +324,7 @@ CODES = (
         WARNING,
         Source.AGENT,
         "A real server is drained, by a command, a maintenance file or its load agent.",
-        "end the drain when the maintenance is over",
+        "end the drain when the maintenance is over; `lvs-agent undrain` ends that of a command",
         is_requested=True,
         not_in_verdict=IN_LINES,
     ),

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .declaration import ERROR, FOREVER, IN_LINES, OBSERVED, OUTSIDE_REVISION, REDUNDANT, WARNING, Code, Source
+from .declaration import ERROR, FOREVER, IN_LINES, WARNING, Code, Source
 
 CODES = (
     Code(
@@ -15,7 +15,6 @@ CODES = (
         "Split brain: several directors are master of one VIP, because adverts are lost or discarded.",
         "let IP protocol 112 pass between the directors, and compare their files; `lvs-agent segment` shows more",
         aliases=("two-holders", "split-brain"),
-        no_outage=OBSERVED,
         patience=2.0,  # a planned takeover ends sooner
         ends_with_election=True,
     ),
@@ -53,7 +52,6 @@ CODES = (
         "A virtual router is in FAULT, so this director cannot be its master.",
         "repair the interface or the tracked object that the message names",
         covered_by=("no-backup", "no-holder"),
-        no_outage=REDUNDANT,
         patience=1.5,
     ),
     Code(
@@ -92,7 +90,6 @@ CODES = (
         Source.AGENT,
         "The kernel refuses or lacks an address, route, rule or sysctl of the file.",
         "correct that line, or provide its interface or gateway; the agent tries again",
-        no_outage=OBSERVED,
         patience=3.0,
     ),
     Code(
@@ -108,8 +105,6 @@ CODES = (
         Source.AGENT,
         "The adverts of another router are discarded. This is critical if both are master.",
         "compare version, advert_int, authentication and unicast_peer on the directors",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "vrrp-adverts-dropped",
@@ -117,8 +112,6 @@ CODES = (
         Source.AGENT,
         "This host drops a peer's adverts, so both are master.",
         "correct the interface, sysctl or firewall that the message names",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "vip-dropped",
@@ -126,8 +119,6 @@ CODES = (
         Source.AGENT | Source.DOCTOR | Source.PLAY,
         "The master drops all packets to a VIP. This is critical if the VIP has a service.",
         "remove vrrp_strict, strict_mode or no_accept",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "vrrp-addresses-differ",
@@ -142,8 +133,6 @@ CODES = (
         Source.AGENT,
         "This director yields to a master that advertises none of its VIPs, so no director may have them.",
         "give each cluster its own virtual_router_id, or make virtual_ipaddress the same in both files",
-        no_outage=OBSERVED,
-        no_revert="a change of all VIPs reaches the backup before the master",
     ),
     Code(
         "vrrp-stray-address",
@@ -151,8 +140,6 @@ CODES = (
         Source.AGENT,
         "Another program has set a VIP on a director that is not its master.",
         "remove it with `ip address del`",
-        no_outage=OBSERVED,
-        no_revert=OUTSIDE_REVISION,
     ),
     Code(
         "acquire-failed",
@@ -161,6 +148,7 @@ CODES = (
         "A master's `acquire` or `verify` fails, so clients may not reach its VIPs.",
         "check the command's credentials and its API; `lvs-agent status` shows its output",
         patience=4.0,  # the second attempt may succeed
+        fails_clients=True,
     ),
     Code(
         "acquire-unverified",
@@ -246,8 +234,6 @@ CODES = (
         Source.AGENT,
         "`segment_watch` has found a fault. The subject of the problem is the code of that fault.",
         "`lvs-agent segment` checks again and gives the remedy",
-        no_outage=OBSERVED,
-        no_revert=OBSERVED,
     ),
     Code(
         "segment-watch-failed",

@@ -12,13 +12,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.health.engine_state import STUCK
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Instance, Router
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
-_BLOCKING = ("engine-stuck", "link-down", "port-closed", "forwarding-off", "mark-not-set", "answers-blocked")
+_BLOCKING = (*STUCK, "link-down", "port-closed", "forwarding-off", "mark-not-set", "answers-blocked")
 _UNKNOWN: Instance = {"state": "", "priority": 0, "faults": [], "failed": []}
 
 

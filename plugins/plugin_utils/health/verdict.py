@@ -277,7 +277,7 @@ def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) ->
             is_standby = not is_affected and finding.subject in serving
             if is_standby and finding.code in ("no-listener", "bound-elsewhere", "outside-network"):
                 continue  # a service may start with the address, and the holder reports its network
-            level = finding.level if is_affected and not look_up(finding.code).no_outage else WARNING
+            level = finding.level if is_affected and look_up(finding.code).fails_clients else WARNING
             yield finding.name_subject()._replace(level=level).on(host)
 
 

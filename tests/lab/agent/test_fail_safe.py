@@ -266,7 +266,7 @@ def test_servers_that_stay_in_only_for_their_retries_are_a_problem(segment) -> N
     healthy.unlink()
     director.expect(lambda: "checks-failing" in director.problems(), 30)
     assert all(server["alive"] for server in servers(director))
-    assert engine_state.check_first_results(director.status()) == []
+    assert "checks-pending" not in director.problems()
     healthy.touch()
     director.expect(lambda: "checks-failing" not in director.problems(), 30)
 
@@ -275,7 +275,7 @@ def test_the_verdict_learns_of_pending_checks_and_drains(segment) -> None:
     director = segment.add()
     late = "TCP_CHECK {\n warmup 1000000\n }"
     director.up(instance(150) + service(late, late))
-    assert [one.code for one in engine_state.check_first_results(director.status())] == ["checks-pending"]
+    assert "checks-pending" in director.problems()
     assert director.ask("drain", server="10.9.0.50:1000")["ok"]
     assert engine_state.list_overrides(director.status()) == ["the drain of 10.9.0.50:1000"]
     assert [(server["weight"], "drained" in server) for server in servers(director)] == [(0, True), (1, False)]

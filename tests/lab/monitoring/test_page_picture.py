@@ -85,7 +85,7 @@ def test_the_failed_server_is_named(hosts) -> None:
     clients = [*(KeepOpen(hosts["client"], VIP, every=2) for _one in range(8)), Poller(hosts["client"], VIP, every=0.1)]
     wait_for_page("d1", "No problems", r"[1-9]\d* conn/s")
     hosts["r2"].stop(webs["r2"], signal.SIGKILL)
-    page = wait_for_page("d1", "Needs attention", r"1 server down \(r2 ")
+    page = wait_for_page("d1", "Needs attention", "r2 is down")
     for client in clients:
         client.stop()
     # The script would try to refresh the copy, and the footer has a version, which would soon be out of date.

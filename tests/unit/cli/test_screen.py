@@ -158,7 +158,7 @@ def test_a_picture_fits_the_terminal_and_is_drawn_over_the_one_before() -> None:
         (("checker", "refused"), ["-A -t x"], "refuses -A -t x"),
         (("checker", "services", 0, "quorum_up"), False, "no quorum"),
         (("checker", "services", 0, "servers"), [DOWN], "every server is down"),
-        (("checker", "services", 0, "servers"), [SERVER, DOWN], "1 server down"),
+        (("checker", "services", 0, "servers"), [SERVER, DOWN], "is down"),
         (("vrrp",), None, None),
     ],
 )

@@ -150,7 +150,7 @@ def test_the_agent_s_status_has_failed_trackers_and_problems_of_its_own():
     }
     instances = engine_state.parse_status(status, expect(blocks + router(tracking))["routers"])
     assert instances["V"]["failed"] == ["check db"]
-    assert [one.code for one in engine_state.check_status(status)] == ["engine-stuck", "bgp-session-down"]
+    assert [one.code for one in engine_state.list_problems(status)] == ["process-down", "bgp-session-down"]
 
 
 def test_a_tracked_unit_that_the_host_lacks_is_an_error():
@@ -187,8 +187,7 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
         "problems": [make_finding("tracked-unchecked", "V", "db").as_status_row()],
     }
     assert engine_state.parse_status(status, [])["V"]["faults"] == ["check db: PGSQL_CHECK: login: refused", "eth1"]
-    causes = [one.cause for one in engine_state.check_status(status)]
-    assert causes == ["V tracks script web, which could not be started", "db"]
+    assert [one.cause for one in engine_state.list_problems(status)] == ["V: db"]
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ ONLY_IN_PLAYS = {
     "it compares the reports of several directors": "no-backup overrides-differ",
     "only the inventory tells a stranger from a director; `segment` reports unknown-holder": "address-in-use",
     "the agent reports it as tracked-failing": "tracker-down",
-    "it needs a play's wait for the health checks": "checks-pending dead-server",
+    "it needs a play's wait for the health checks": "dead-server",
     "a director reports its own requests as not-served or path-failed": "probe-differs probe-failed",
 }
 """The codes by the reason for which a director cannot report them."""

@@ -59,7 +59,7 @@ def run_doctor(monkeypatch, status, of_host=()):
 def run_verdict(status, of_host=(), cluster=None, host="d1"):
     cluster = cluster or Cluster()
     status = {**status, "checker": {"services": [{"name": POOL, "key": WEB}]}}
-    of_engine = engine_state.drop_confirmed(engine_state.check_status(status), of_host)
+    of_engine = engine_state.drop_confirmed(engine_state.list_problems(status), of_host)
     cluster.director(host)["findings"] = [*engine_state.adapt_to_verdict(of_engine, status), *of_host]
     return [problem[:2] for problem in judge_cluster(cluster.survey()).problems]
 
@@ -108,14 +108,13 @@ def test_a_problem_of_the_agent_reaches_every_reader(code, monkeypatch):
     assert list(metrics._problems(status)) == [((code.name, "", "critical" if is_critical else "warning"), 1)]
     assert run_doctor(monkeypatch, status) == [(code.level, code.name)]
 
-    level = WARNING if code.no_outage or Source.HOST in code.sources else code.level
+    level = code.level if code.fails_clients and Source.HOST not in code.sources else WARNING
     assert run_verdict(status) == ([] if code.not_in_verdict else [(level, code.name)])
 
-    assert run_guard(status, status) == []
-    if run_guard(make_status(), status) == [code.name]:
-        assert not code.no_revert
-    elif is_critical:
-        assert code.no_revert or Source.GUARD in code.sources, "declare its patience, or the reason in no_revert"
+    is_stuck = code.name in engine_state.STUCK
+    assert run_guard(status, status) == [code.name] * is_stuck
+    reverts = code.patience is not None and Source.GUARD not in code.sources
+    assert run_guard(make_status(), status) == [code.name] * reverts
 
 
 @for_each([code for code in CRITICAL if Source.HOST in code.sources])
@@ -123,7 +122,7 @@ def test_a_fault_of_the_host_reaches_doctor_and_verdict_once(code, monkeypatch):
     finding = make_finding(code.name, WEB, "the cause")
     status = make_status(finding._replace(subject="a sysctl")) if Source.AGENT in code.sources else make_status()
     assert run_doctor(monkeypatch, status, [finding]) == [(ERROR, code.name)]
-    assert run_verdict(status, [finding]) == [(WARNING if code.no_outage else ERROR, code.name)]
+    assert run_verdict(status, [finding]) == [(ERROR if code.fails_clients else WARNING, code.name)]
 
 
 @for_each(CRITICAL)

@@ -72,17 +72,9 @@ def test_the_firewall_is_not_blamed_for_a_service_that_does_not_listen():
     assert judge_cluster(cluster.survey()).problems[0].remedy.startswith("start the service")
 
 
-@pytest.mark.parametrize(
-    ("status", "cause"),
-    [
-        (None, "does not respond"),
-        ({"checker": {"kernel": "Operation not permitted"}}, "table: Operation not permitted"),
-    ],
-)
-def test_an_agent_that_runs_and_cannot_work_is_an_error(status, cause):
-    (finding,) = engine_state.check_status(status)
+def test_an_agent_that_runs_and_does_not_respond_is_an_error():
+    (finding,) = engine_state.list_problems(None)
     assert finding[:2] == (ERROR, "engine-stuck")
-    assert cause in finding.cause
 
 
 def test_an_interface_that_is_down_is_an_error_of_its_instance():

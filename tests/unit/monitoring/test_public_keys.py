@@ -20,6 +20,7 @@ from lvs_agent.monitoring.public_status import make_public
 
 PRIVATE = {"LastRun.output", "Acquisition.output"}
 MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
+MASKED |= {"ProblemRow.cause"}
 PUBLIC = {
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
     "LastRun": "running",
@@ -74,7 +75,7 @@ PUBLIC = {
     "Status": "problems vrrp checker peers segment bfd",
     "Event": "time event",
     "PublicStatus": "time host cluster events",
-    "ProblemRow": "code severity subject",
+    "ProblemRow": "code severity subject subjects remedy",
     "SorryServer": "name in",
     "BackupPool": "in threshold",
 }
@@ -113,7 +114,7 @@ def served():
         "alive": True,
         "held": False,
         "weight": 1,
-        "checks": [{"text": SECRET}],
+        "checks": [{"check": "X", "ok": False, "text": SECRET}],
         "last_failure": {"text": SECRET, "age": 0},
     }
     status = {

@@ -161,8 +161,8 @@ def test_the_verdict_learns_why_each_server_gets_no_clients():
 def test_the_problem_names_the_ports_and_the_sorry_server():
     ports = ("@lvs_agent ports 21 100-200", "@lvs_agent ports_address 192.0.2.80", "@lvs_agent ports_protocol TCP")
     text = write(*ports, "ip_family inet", "sorry_server 192.0.2.99 80", head="fwmark 5", backups=())
-    (problem,) = problems.collect(report(*fail(text, R1, R3)))
-    assert problem.text == "FWM 5 (TCP 192.0.2.80 ports 21,100-200): every server is down; the sorry server serves"
+    (row,) = problems.list_rows(report(*fail(text, R1, R3)))
+    assert row["text"] == "FWM 5 (TCP 192.0.2.80 ports 21,100-200): every server is down; the sorry server serves"
 
 
 @pytest.mark.parametrize("scheduler", ["sh", "mh"])

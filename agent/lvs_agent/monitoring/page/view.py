@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ...problem import CRITICAL
+from ...problem import CRITICAL, split_status_rows
 from ..status_parts import read_instances
 from ..status_words import duration
 from . import directors, services
@@ -24,7 +24,7 @@ class View:
 
     def __init__(self, status: PublicStatus) -> None:
         self.status = status
-        critical = {problem["subject"] for problem in status["problems"] if problem["severity"] == CRITICAL}
+        critical = {one.subject for one in split_status_rows(status["problems"]) if one.severity == CRITICAL}
         checker = status.get("checker")
         self._services = services.read(checker, critical) if checker else []
         self._findings = [
