@@ -353,6 +353,7 @@
         nopreempt: true
         finish_timeout: 300
         redispatch: true
+        reply_from_vip: true
         track_check: [service]
         virtual_ipaddress: [192.0.2.80/auto]
 - engine: keepalived
@@ -400,6 +401,7 @@
         nopreempt: true
         reset_connections: true
         redispatch: true
+        reply_from_vip: true
         virtual_ipaddress: [192.0.2.80/auto]
       - name: VIP_2001:db8::80
         interface: auto
@@ -409,6 +411,7 @@
         nopreempt: true
         reset_connections: true
         redispatch: true
+        reply_from_vip: true
         virtual_ipaddress: ['fe80::5e:e52d:3ee', '2001:db8::80/auto preferred_lft 0']
       - name: VIP_10.0.0.1
         interface: auto
@@ -418,6 +421,7 @@
         nopreempt: true
         reset_connections: true
         redispatch: true
+        reply_from_vip: true
         virtual_ipaddress: [10.0.0.1/auto]
     vrrp_sync_groups:
       - name: VIPS

@@ -58,7 +58,7 @@ def main(arguments: list[str], namespace: str | None = None) -> int:
     if not keeps_vrrp:
         _release_vrrp(config.document, path)
     _delete_share_rules(config.document, path)
-    _delete_refusal_rules(config.document)
+    _delete_tables(config.document)
     _release_finishing(path)
     print(_KEPT if keeps_vrrp else "nothing of it is left on this host")
     return DONE
@@ -156,11 +156,11 @@ def _delete_share_rules(document: model.Document, path: str) -> None:
             lease_io.delete_tables(shared.rules.table)
 
 
-def _delete_refusal_rules(document: model.Document) -> None:
-    from ..plan import refusals  # noqa: PLC0415 - see main
+def _delete_tables(document: model.Document) -> None:
+    from ..plan.parent import list_tables  # noqa: PLC0415 - see main
     from ..system import nftables_io  # noqa: PLC0415 - see main
 
-    for table in refusals.plan(document):
+    for table in list_tables(document):
         nftables_io.remove(table)
 
 

@@ -25,6 +25,7 @@ _FIN_WAIT2, _CLOSE, _LISTEN = 5, 7, 10
 """An unconnected UDP socket has the state CLOSE."""
 _REQUEST = struct.Struct("=BBBxI48s")  # inet_diag_req_v2: family, protocol, extensions, states, inet_diag_sockid
 _IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
+_NO_COOKIE = b"\xff" * 8
 _QUEUES = struct.Struct("=52x4xI8xI")  # inet_diag_msg: unread bytes, inode
 _INFO = 2  # INET_DIAG_INFO
 _AGES = struct.Struct("=44xI4xII")  # tcp_info, in milliseconds: last data sent, last data received, last ACK received
@@ -79,6 +80,12 @@ def encode_dump(family: int) -> bytes:
 def encode_listener_dump(family: int, protocol: int) -> bytes:
     """Return the body of the request that lists the TCP or UDP sockets that wait for clients."""
     return _REQUEST.pack(family, protocol, 0, 1 << (_LISTEN if protocol == IPPROTO_TCP else _CLOSE), b"")
+
+
+def encode_identity(address: bytes, port: int, peer: bytes, peer_port: int) -> bytes:
+    """Return the body of a request that concerns the socket with these ends."""
+    identity = _IDENTITY.pack(port, peer_port, address, peer, b"")[: -len(_NO_COOKIE)] + _NO_COOKIE
+    return _REQUEST.pack(find_family(address), IPPROTO_TCP, 0, _STATES, identity)
 
 
 def parse_connection(body: memoryview) -> Connection:

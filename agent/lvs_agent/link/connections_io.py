@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 from ..system import addresses_io, netlink, netlink_io
 from ..text import format_count
 from . import connections as wire
+from . import conntrack
 
 if TYPE_CHECKING:
     from .connections import Activity, Connection
@@ -32,6 +33,12 @@ BURST, BURST_PAUSE = 50, 0.001
 _IPV6_TRANSPARENT, _SO_SNDBUFFORCE, _SO_BINDTOIFINDEX = 75, 32, 62
 _SEND_BUFFER = 16 << 20
 """Packets for a client that does not answer ARP stay in it for seconds."""
+
+
+def end_connections(name: str, addresses: frozenset[bytes], *, outgoing: bool, keeps_tcp: bool, incoming: bool) -> str:
+    """End what a former master has opened from its VIPs, and what clients have opened to them; return what failed."""
+    failure = _end_outgoing(addresses, keeps_tcp=keeps_tcp) if outgoing else ""
+    return (reset_connections(name, addresses) if incoming else "") or failure
 
 
 def reset_connections(name: str, addresses: frozenset[bytes]) -> str:
@@ -76,6 +83,51 @@ def list_connections(addresses: Container[bytes]) -> Iterator[tuple[Connection, 
                 connection = wire.parse_connection(reply.body)
                 if connection.address in addresses:
                     yield connection, wire.parse_activity(reply.body)
+
+
+def _end_outgoing(addresses: frozenset[bytes], *, keeps_tcp: bool) -> str:
+    """End the flows that this host has opened from those packed addresses that it no longer has; return what failed.
+
+    Their responses go to the new master. A UDP flow with fixed ports, as of NTP, would otherwise never recover.
+    """
+    try:
+        flows, present = list_translations(), _list_addresses()
+        gone = addresses - present
+        flows = [flow for flow in flows if flow.reply.destination in gone and flow.original.source in present]
+        flows = [flow for flow in flows if not (flow.is_tcp and keeps_tcp)]
+        forget_translations([flow.request for flow in flows])
+    except OSError as error:
+        return f"the kernel does not list the flows (module nf_conntrack_netlink): {error.strerror}"
+    destroy_sockets(
+        [wire.Connection(*one.original, 0, wire.encode_identity(*one.original)) for one in flows if one.state]
+    )
+    return ""
+
+
+def list_translations() -> list[conntrack.Translation]:
+    """Return the flows with NAT. A host that tracks no connections loads no module for this. Raises OSError."""
+    if not _read_conntrack_setting("count"):
+        return []
+    dump = netlink.frame(conntrack.GET, netlink.REQUEST | netlink.DUMP, 1, bytes(4))
+    with netlink_io.open_socket(netlink_io.NETFILTER) as channel:
+        parsed = (conntrack.parse_translation(reply.body) for reply in netlink_io.exchange(channel, dump))
+        return [flow for flow in parsed if flow is not None]
+
+
+def forget_translations(requests: Sequence[bytes]) -> None:
+    """Delete these flows of conntrack. Some may have ended meanwhile."""
+    with netlink_io.open_socket(netlink_io.NETFILTER) as channel:
+        for request in requests:
+            message = netlink.frame(conntrack.DELETE, netlink.REQUEST | netlink.ACK, 1, request)
+            with contextlib.suppress(netlink_io.RefusedError):
+                list(netlink_io.exchange(channel, message))
+
+
+def _read_conntrack_setting(name: str) -> int:
+    """Return 0 if the module is not loaded."""
+    with contextlib.suppress(OSError), open(f"/proc/sys/net/netfilter/nf_conntrack_{name}", "rb") as file:
+        return int(file.read())
+    return 0
 
 
 def _list_addresses() -> set[bytes]:

@@ -44,11 +44,11 @@ from . import status as parent_status
 from .child import Child, ChildKind, log_bug
 from .handover import Handover
 from .primaries_file_io import PrimariesFile
-from .refusals_io import Refusals
 from .relay import Relay
 from .stop_signals_io import StopSignals
 from .supervisor import Hooks, Supervisor
 from .table_store_io import TableStore
+from .tables_io import FileTables
 from .watchdog import Watchdog
 
 if TYPE_CHECKING:
@@ -125,7 +125,7 @@ class Parent:
             prepared_table_io.path_of(options.state_directory),
             lambda: None if self.stopping else callbacks.prepare_table(self.config),
         )
-        self._refusals = Refusals(self.loop)
+        self._tables = FileTables(self.loop)
         self._table_error, self._impaired = "", ""
         self._restarting = False
         self._socket_error = ""  # why there is no control socket, '' if there is one
@@ -162,7 +162,7 @@ class Parent:
         self.watchdog.start()
         self._turn()
         self._stop_signals.close()
-        self._refusals.remove()  # also for a restart, whose program may not know them
+        self._tables.remove()  # also for a restart, whose program may not know them
         if self._restarting:
             return EXEC_AGAIN
         if self.server is not None:
@@ -224,7 +224,7 @@ class Parent:
         self.supervisor.apply(self.config.document)
         if http.place is not None:
             import_renderers()
-        self._refusals.configure(self.settings.refusals)
+        self._tables.configure(self.settings.tables)
         self.table_store.schedule()
         self._report_ready()
 

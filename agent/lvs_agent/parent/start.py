@@ -26,7 +26,7 @@ from ..control import agents, unix
 from ..ipc import handover_file
 from ..plan import parent as life
 from ..plan import process as plan_process
-from ..plan import refusals, runnable
+from ..plan import runnable
 from ..system import namespaces_io, surroundings_io, systemd_io
 from ..system.signal_numbers import REQUESTS
 from . import children, directories_io, settings_io
@@ -386,4 +386,4 @@ def _parent_settings(document: model.Document) -> life.ParentSettings:
         runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document)
     )
     advert_int = min((each.advert_int or 1.0 for each in document.vrrp_instances), default=1.0)
-    return replace(settings, advert_int=advert_int, refusals=refusals.plan(document))
+    return replace(settings, advert_int=advert_int, tables=life.list_tables(document))

@@ -4,20 +4,17 @@
 
 from __future__ import annotations
 
-import re
 from ipaddress import ip_interface
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..finishing.retention import FloatingIp
+from ..system.nftables import PLAIN_INTERFACE
 from . import devices as plan_devices
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
-_PLAIN_NAME = re.compile(r"[\w.@+-]+\Z", re.ASCII)
-"""nft and ip's batches have no way to quote every name of an interface."""
 
 
 def plan(document: model.Document) -> dict[bytes, FloatingIp]:
@@ -30,7 +27,7 @@ def plan(document: model.Document) -> dict[bytes, FloatingIp]:
             address, interface = ip_interface(item.address).ip, item.dev or block.interface or ""
             device = plan_devices.place(owned[block.name], item, interface)
             is_link_local = address.version == 6 and address.is_link_local
-            if not is_link_local and _PLAIN_NAME.match(interface) and _PLAIN_NAME.match(device):
+            if not is_link_local and PLAIN_INTERFACE.match(interface) and PLAIN_INTERFACE.match(device):
                 floating[address.packed] = FloatingIp(
                     address.packed,
                     block.name,

@@ -11,10 +11,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..paths import RUN
 from ..peers.takeover import MAX_HANDOVER_DURATION
-from .refusals import Tables
+from . import refusals, sources
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+
+    from ..system.nftables import Table
 
 VRRP_PARTS = ("vrrp_instances", "static_ipaddress", "static_routes", "static_rules")
 """The parts of a document that the VRRP process handles."""
@@ -48,7 +50,7 @@ class ParentSettings:
     ipvs_optional: bool = False
     advert_int: float = 1.0
     """The shortest one of the file, in seconds."""
-    refusals: Tables = Tables()  # noqa: RUF009 - a tuple
+    tables: tuple[Table | None, ...] = ()
 
 
 def plan(document: model.Document, script_user: model.UserGroup | None = None) -> ParentSettings:
@@ -80,6 +82,11 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
         name=glob.process_name or "lvs-agent",
         ipvs_optional=bool(glob.ipvs_optional),
     )
+
+
+def list_tables(document: model.Document) -> tuple[Table | None, ...]:
+    """Return the tables of nftables that the parent keeps, each in its place, and None for one that is not needed."""
+    return (*refusals.plan(document), *sources.plan(document))
 
 
 def _announce_delay(glob: model.GlobalDefs) -> float:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
@@ -13,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import redispatch
 from ansible_collections.lvs.cluster.plugins.module_utils.host import refusals
 
-from ..system.nftables import Table
+from ..system.nftables import Table, name_table
 
 
 class Tables(NamedTuple):
@@ -25,11 +24,11 @@ class Tables(NamedTuple):
 
 def plan(document: model.Document) -> Tables:
     """Plan the tables. They are the same on a backup, so that a takeover has nothing to set."""
-    suffix = re.sub(r"\W", "_", f"_{document.instance}", flags=re.ASCII) if document.instance else ""
 
     def plan_table(name: str, ports: Iterable[refusals.Port], place: refusals.Place, at: str | None) -> Table | None:
-        content = refusals.list_commands(name + suffix, ports, place)
-        return Table(name + suffix, content, at) if content else None
+        name = name_table(name, document.instance)
+        content = refusals.list_commands(name, ports, place)
+        return Table(name, content, at) if content else None
 
     return Tables(
         plan_table("lvs_agent_refusals", _list_floating(document), refusals.ON_SERVER, None),

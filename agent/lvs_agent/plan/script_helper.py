@@ -27,7 +27,7 @@ def is_needed_by_vrrp(plan: Plan) -> bool:
         return True
     if plan.tracking.scripts or plan.no_accept.addresses:
         return True
-    if any(instance.commands is not None or instance.resets_connections for instance in plan.instances.values()):
+    if any(instance.commands is not None or instance.ends_connections for instance in plan.instances.values()):
         return True
     notified = [*(instance.scripts for instance in plan.instances.values()), *(group.scripts for group in plan.groups)]
     return any(scripts.by_notice or scripts.always for scripts in notified)

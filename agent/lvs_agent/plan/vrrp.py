@@ -92,6 +92,13 @@ class Instance:
     refreshes: bool = False
     commands: Commands | None = None
     resets_connections: bool = False
+    sends_from_vip: bool = False
+    finishes_connections: bool = False
+
+    @property
+    def ends_connections(self) -> bool:
+        """Whether the helper has work when it is no longer master."""
+        return self.resets_connections or self.sends_from_vip
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -299,6 +306,8 @@ def _instance(
         accepts=effective.accept(document, block),
         commands=plan_commands(document, block),
         resets_connections=bool(block.reset_connections),
+        sends_from_vip=bool(block.send_from_vip),
+        finishes_connections=bool(block.finish_timeout) and not block.reset_connections,
     )
 
 

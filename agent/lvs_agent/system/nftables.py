@@ -4,8 +4,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import NamedTuple
+
+PLAIN_INTERFACE = re.compile(r"[\w.@+-]+\Z", re.ASCII)
+"""nft and ip's batches have no way to quote every name of an interface."""
 
 
 class Table(NamedTuple):
@@ -20,6 +24,11 @@ class Table(NamedTuple):
     def count_rules(self) -> int:
         """Return how many rules the kernel lists for it."""
         return sum(command.startswith("add rule ") for command in self.content)
+
+
+def name_table(name: str, instance: str | None) -> str:
+    """Return the name that a table has for the agent with this `instance`."""
+    return re.sub(r"\W", "_", f"{name}_{instance}", flags=re.ASCII) if instance else name
 
 
 def change_table(present: Table | None, wanted: Table | None) -> str:

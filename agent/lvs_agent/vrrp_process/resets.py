@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`reset_connections`: lets the helper reset the local connections of a virtual router that is no longer master."""
+"""Lets the helper end the connections of a former master: `reset_connections`, and the flows of `send_from_vip`."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
-from ..link.connections_io import reset_connections
+from ..link.connections_io import end_connections
 from ..notify.job import Job, describe_failure
 from ..problem import Finding, make_finding
 
@@ -31,9 +31,17 @@ class Resets:
     def on_left_master(self, name: str) -> None:
         """Call it after the addresses are removed."""
         router = self._routers[name]
-        if router.plan.resets_connections:
-            call = functools.partial(reset_connections, name, router.virtual)
-            self._start(Job((f"of {name}",), ident=_IDENT + name, capture=True, keyword="reset_connections", call=call))
+        if router.plan.ends_connections:
+            keyword = "reset_connections" if router.plan.resets_connections else "send_from_vip"
+            call = functools.partial(
+                end_connections,
+                name,
+                router.virtual,
+                outgoing=router.plan.sends_from_vip,
+                keeps_tcp=router.plan.finishes_connections,
+                incoming=router.plan.resets_connections,
+            )
+            self._start(Job((f"of {name}",), ident=_IDENT + name, capture=True, keyword=keyword, call=call))
 
     def take_results(self, results: list[tuple[str, int]], outputs: Mapping[str, str]) -> list[tuple[str, int]]:
         """Evaluate the results of resets, and return the others. outputs: the failures, by ident."""
@@ -55,5 +63,5 @@ class Resets:
         return [
             make_finding("reset-failed", name, text)
             for name, text in self._failures.items()
-            if name in self._routers and self._routers[name].plan.resets_connections
+            if name in self._routers and self._routers[name].plan.ends_connections
         ]

@@ -21,6 +21,8 @@ _EFFECTS = {
     "reset_connections": "idle clients of {} do not notice a move",
     "finish_timeout": "each move of {} breaks its connections",
     "redispatch": "a restart of the programs on {} refuses clients",
+    "reply_from_vip": "a UDP service on {} may reply from the host's own address",
+    "send_from_vip": "the master of {} sends from its own address",
     "active_active": "only the master of {} serves clients",
 }
 

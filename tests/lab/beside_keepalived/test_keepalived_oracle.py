@@ -41,6 +41,7 @@ OTHER_MEANING = {"family-mismatch", "unknown-name", "threshold-range", "not-a-tr
 # mistakes in lines that it does not see
 OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-with-nat", "shared-without-link"}
 OTHER_MEANING |= {"bad-track-check", "mark-shared", "ports-announced", "ports-incomplete", "ports-overlap"}
+OTHER_MEANING |= {"send-before-acquire"}
 OTHER_MEANING |= {"snat-address", "snat-obstacle", "verify-without-acquire", "dns-pool-check", "dns-pool-name"}
 EXAMPLES = [
     (f"{code}.{kind}", expand_placeholders(getattr(one, kind)))

@@ -89,7 +89,7 @@ class Site(contextlib.ExitStack):
 
         assert wait(lambda: all(map(is_linked, self.directors)), 20) is not None
         for backup in self.directors:
-            if backup.name not in self.list_masters():
+            if backup.name not in self.list_masters() and self.options.get("timeout") != 0:
                 assert wait(lambda backup=backup: is_ready_for_move(backup), 10) is not None
 
     def list_masters(self):

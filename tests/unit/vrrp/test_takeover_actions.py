@@ -34,6 +34,8 @@ def write(*lines, settings="script_user root"):
         (("@lvs_agent acquire_attempts 5",), "useless-option"),
         ((ACQUIRE, "@lvs_agent verify_interval 5"), "useless-option"),
         ((ACQUIRE, "@lvs_agent active_active"), "shared-obstacle"),
+        ((ACQUIRE, "@lvs_agent send_from_vip"), "send-before-acquire"),
+        (("@lvs_agent send_from_vip", "@lvs_agent active_active"), "shared-obstacle"),
         ((RESET, "@lvs_agent active_active"), "shared-obstacle"),
         (('@lvs_agent acquire "/bin/true | /bin/cat"',), "script-without-shell"),
     ],

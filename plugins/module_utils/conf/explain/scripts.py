@@ -63,6 +63,27 @@ verify could only fail.
 +     }
 + }
 
+@ send-before-acquire
+With send_from_vip, a new master sends from the VIP as soon as it has the address. Its acquire command would do so too,
+before the cloud leads the VIP to this host, and could never succeed.
+- vrrp_instance VI_1 {
+-     interface eth0
+-     virtual_router_id 51
+-     @lvs_agent acquire "/etc/keepalived/check.sh acquire"
+-     @lvs_agent send_from_vip
+-     virtual_ipaddress {
+-         10.0.0.1
+-     }
+- }
++ vrrp_instance VI_1 {
++     interface eth0
++     virtual_router_id 51
++     @lvs_agent acquire "/etc/keepalived/check.sh acquire"
++     virtual_ipaddress {
++         10.0.0.1
++     }
++ }
+
 @ no-packet-filter
 vrrp_strict, strict_mode and no_accept drop packets to the VIPs on a director that does not own them.
 The agent needs nft for that, from the package nftables, which is not installed on this machine. Its instances stay

@@ -211,6 +211,12 @@ class VrrpInstance(Declared):
     redispatch: bool | None = key(
         Flag(), "let clients repeat their SYN while a program on the VIPs restarts, and do not refuse them", agent=True
     )
+    reply_from_vip: bool | None = key(
+        Flag(), "UDP services that are bound to all addresses reply from the VIP that the client has asked", agent=True
+    )
+    send_from_vip: bool | None = key(
+        Flag(), "the master's programs open their connections from the VIP, on the VIP's interface", agent=True
+    )
     finish_timeout: float | None = key(
         Seconds(0, 86400),
         "seconds in which this host finishes its TCP connections after the VIPs have moved to a linked one (0: none)",

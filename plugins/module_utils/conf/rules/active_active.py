@@ -46,6 +46,7 @@ def _obstacle(instance: model.VrrpInstance) -> str:
         ("priority 255, the owner of the addresses", effective.priority(instance) == 255),
         ("acquire, which directs all clients to the master", instance.acquire is not None),
         ("reset_connections, because no VIP moves", instance.reset_connections),
+        ("send_from_vip, because the responses may reach another director", instance.send_from_vip),
         ("an instance without an interface", instance.interface is None),
         ("an instance without addresses", not every),
     )

@@ -70,12 +70,16 @@ def scripts_need_no_shell(context: RuleContext) -> None:
 
 
 def commands_are_complete(context: RuleContext) -> None:
-    """`verify` and the times belong to an `acquire`."""
+    """`verify` and the times belong to an `acquire`, and `send_from_vip` does not."""
     for block in context.document.vrrp_instances:
         if block.verify is not None and context.lacks(block, "acquire"):
             message = f"{block.name} has verify, and no acquire that could repair what it finds"
             help_text = "add acquire; to watch something on every director, use track_script"
             context.error("verify-without-acquire", message, block, "verify", help_text=help_text, word=0)
+        if block.send_from_vip and block.acquire is not None:
+            message = "acquire would send from the VIP before the VIP leads to this host, and get no response"
+            help_text = "remove send_from_vip, and let the cloud translate the outgoing traffic"
+            context.error("send-before-acquire", message, block, "send_from_vip", help_text=help_text)
         for word, needed in _NEEDED_COMMANDS.items():
             if getattr(block, word) is not None and context.lacks(block, needed):
                 message = f"{word} has no effect without {needed}"

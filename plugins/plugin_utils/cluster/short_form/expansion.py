@@ -140,7 +140,9 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
             reading, config, group.tracks, name, may_yield=not is_shared, is_service_address=is_one_service
         )
         if not balances and not reading.has_keepalived and not is_shared:
-            defaults.update(_choose_on_move(group, has_link=is_on(config["peer_link"])), redispatch=True)
+            defaults.update(
+                _choose_on_move(group, has_link=is_on(config["peer_link"])), redispatch=True, reply_from_vip=True
+            )
         instances = vips.add_instances(reading, config, members, {**defaults, **tracked})
         for word in tracked.keys() & _TRACKED_LISTS:  # a list of the user's has replaced it
             for instance in instances:

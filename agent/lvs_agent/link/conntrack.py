@@ -1,0 +1,65 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The messages that list and delete the translated flows of conntrack (linux/netfilter/nfnetlink_conntrack.h). Pure."""
+
+from __future__ import annotations
+
+from socket import IPPROTO_TCP
+from typing import NamedTuple
+
+from ..system import netlink
+
+GET, DELETE = 1 << 8 | 1, 1 << 8 | 2
+_ORIGINAL, _REPLY, _STATUS, _PROTOCOL_INFO, _TIMEOUT, _ID, _ZONE = 1, 2, 3, 4, 7, 12, 18  # CTA_*
+_SEEN_REPLY, _SOURCE_NAT, _DESTINATION_NAT = 1 << 1, 1 << 4, 1 << 5  # IPS_*
+OPEN_STATES = {2: "syn_recv", 3: "established", 4: "fin_wait", 5: "close_wait", 6: "last_ack"}
+"""The states in which a TCP connection still needs its packets, as the sysctls of their timeouts name them."""
+
+
+class Ends(NamedTuple):
+    """The packed addresses and the ports of a packet."""
+
+    source: bytes
+    source_port: int
+    destination: bytes
+    destination_port: int
+
+
+class Translation(NamedTuple):
+    """A flow with NAT. original, reply: its packets as they come from the side that began it, and from the other."""
+
+    is_tcp: bool
+    original: Ends
+    reply: Ends
+    state: str
+    """Of an open TCP connection that both sides know, else ""."""
+    seconds_left: int
+    request: bytes
+    """The body of the request that deletes it."""
+
+
+def parse_translation(body: memoryview) -> Translation | None:
+    """Read an entry of a dump; None if it has no NAT."""
+    found = netlink.attributes(body[4:])
+    status = _read_number(found, _STATUS)
+    if not status & (_SOURCE_NAT | _DESTINATION_NAT):
+        return None
+    (protocol, original), (_protocol, reply) = _parse_tuple(found[_ORIGINAL]), _parse_tuple(found[_REPLY])
+    state = ""
+    if protocol == IPPROTO_TCP and status & _SEEN_REPLY and _PROTOCOL_INFO in found:
+        state = OPEN_STATES.get(_read_number(netlink.attributes(netlink.attributes(found[_PROTOCOL_INFO])[1]), 1), "")
+    identity = (netlink.attribute(kind, bytes(found[kind])) for kind in (_ID, _ZONE) if kind in found)
+    request = b"".join((bytes(body[:4]), netlink.nested(_ORIGINAL, bytes(found[_ORIGINAL])), *identity))
+    return Translation(protocol == IPPROTO_TCP, original, reply, state, _read_number(found, _TIMEOUT), request)
+
+
+def _parse_tuple(view: memoryview) -> tuple[int, Ends]:
+    """Return the protocol too. ICMP has no ports."""
+    parts = netlink.attributes(view)
+    addresses, transport = netlink.attributes(parts[1]), netlink.attributes(parts[2])
+    source, destination = (bytes(addresses[kind]) for kind in ((1, 2) if 1 in addresses else (3, 4)))
+    return _read_number(transport, 1), Ends(source, _read_number(transport, 2), destination, _read_number(transport, 3))
+
+
+def _read_number(found: dict[int, memoryview], kind: int) -> int:
+    return int.from_bytes(found.get(kind, b""), "big")

@@ -1,0 +1,54 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the tables of nftables that depend on the file alone, and not on the state of any child."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Sequence
+from functools import partial
+from typing import TYPE_CHECKING
+
+from ..system import nftables_io
+from ..table_keeper import TableKeeper
+
+if TYPE_CHECKING:
+    from ..loop import Loop
+    from ..system.nftables import Table
+
+log = logging.getLogger("lvs-agent")
+
+_REFUSALS = ("redispatch", logging.INFO, "clients are refused while an application restarts")
+_PURPOSES = (
+    _REFUSALS,
+    _REFUSALS,
+    ("reply_from_vip", logging.INFO, "a UDP service may reply from the host's own address"),
+    ("send_from_vip", logging.ERROR, "outgoing traffic has the host's own address"),
+)
+"""For each table of `plan.parent.list_tables`: its keyword, and how bad it is and what happens if it is missing."""
+
+
+class FileTables:
+    """A host without nftables serves as it does without these tables."""
+
+    def __init__(self, loop: Loop) -> None:
+        apply = partial(nftables_io.begin_change, loop)
+        self._keepers = [
+            TableKeeper(loop, purpose[0], apply, nftables_io.is_lost, partial(_log_failure, *purpose))
+            for purpose in _PURPOSES
+        ]
+
+    def configure(self, tables: Sequence[Table | None]) -> None:
+        """Set these tables."""
+        for keeper, table in zip(self._keepers, tables):
+            keeper.keep(table)
+
+    def remove(self) -> None:
+        """Remove the tables. It blocks."""
+        for keeper in self._keepers:
+            nftables_io.remove(keeper.present if keeper.failure else keeper.wanted)
+
+
+def _log_failure(keyword: str, level: int, harm: str, failure: str) -> None:
+    if failure:
+        log.log(level, "%s: %s, because of this: %s", keyword, harm, failure)

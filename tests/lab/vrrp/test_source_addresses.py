@@ -1,0 +1,116 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`reply_from_vip` and `send_from_vip`: from which address the other side gets its packets."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+
+import pytest
+from finishing_site import VIP6, Site, await_end, stand_by
+from netns import SLOWER, becomes
+from vrrp_segment import VIP, segment
+
+pytestmark = pytest.mark.netns(limit=200)
+
+VPN_PORT = 1194
+FIREWALL = """add table inet host
+add chain inet host output { type filter hook output priority 0; }
+add rule inet host output udp sport 1194 ct state != established drop"""
+
+
+@pytest.fixture(scope="module")
+def lan():
+    with segment() as hosts, Site(hosts) as site:
+        site.start(timeout=0, lines="nopreempt\n@lvs_agent reply_from_vip\n@lvs_agent send_from_vip")
+        for director in site.directors:
+            becomes(lambda director=director: "lvs_agent_outgoing" in director.run("nft", "list tables"), True)
+            becomes(lambda director=director: "lvs_agent_replies" in director.run("nft", "list tables"), True)
+        yield site
+
+
+@pytest.fixture
+def open_socket():
+    """Of both families, and bound to all addresses."""
+    with contextlib.ExitStack() as stack:
+
+        def make(host, port=0, kind=socket.SOCK_DGRAM):
+            with host:
+                sock = stack.enter_context(socket.socket(socket.AF_INET6, kind))
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            sock.settimeout(2 * SLOWER)
+            sock.bind(("::", port))
+            if port and kind == socket.SOCK_STREAM:
+                sock.listen()
+            return sock
+
+        yield make
+
+
+def at(address, port):
+    return address if ":" in address else f"::ffff:{address}", port
+
+
+def name(source):
+    return source[0].removeprefix("::ffff:")
+
+
+def exchange(client, server, *addresses, size=10):
+    """Ask all addresses before the server replies, and return the sources of its replies."""
+    received = []
+    for address in addresses:
+        client.sendto(bytes(size), at(address, server.getsockname()[1]))
+        received.append(server.recvfrom(size))
+    for data, source in received:
+        server.sendto(data, source)
+    return [name(client.recvfrom(size)[1]) for _address in addresses]
+
+
+def find_source(sender, receiver, address):
+    sender.sendto(b"?", at(address, receiver.getsockname()[1]))
+    return name(receiver.recvfrom(1)[1])
+
+
+@pytest.mark.parametrize("port", [VPN_PORT, 53])
+@pytest.mark.parametrize(("vip", "own"), [(VIP, "10.0.0.1"), (VIP6, "fd00::1")])
+def test_a_client_gets_each_reply_from_the_address_that_it_has_asked(lan, open_socket, vip, own, port):
+    lan.hosts.d1.run("nft", FIREWALL)
+    server, client = open_socket(lan.hosts.d1, port), open_socket(lan.hosts.client)
+    for addresses in ([vip], [own], [vip], [own, vip], [vip, vip]):
+        assert exchange(client, server, *addresses) == addresses
+    assert exchange(client, server, vip, size=4000) == [vip]
+    lan.hosts.d1.run("nft", "delete table inet host")
+
+
+@pytest.mark.parametrize(("vip", "network"), [(VIP, "10.0.0."), (VIP6, "fd00::")])
+def test_only_the_master_sends_from_the_vip(lan, open_socket, vip, network):
+    listener = open_socket(lan.hosts.client, 25, socket.SOCK_STREAM)
+    for director, source in zip(lan.directors, (vip, f"{network}2")):
+        open_socket(director, kind=socket.SOCK_STREAM).connect(at(f"{network}9", 25))
+        connection, seen = listener.accept()
+        connection.close()
+        assert name(seen) == source
+        assert find_source(open_socket(director), open_socket(lan.hosts.client), f"{network}9") == source
+
+
+def test_a_linked_host_and_a_dhcp_server_see_the_own_address(lan, open_socket):
+    d1, d2 = lan.directors
+    assert find_source(open_socket(d1), open_socket(d2), "10.0.0.2") == "10.0.0.1"
+    assert find_source(open_socket(d1, 68), open_socket(lan.hosts.client, 67), "10.0.0.9") == "10.0.0.1"
+
+
+def test_a_former_master_sends_nothing_from_the_vip(lan, open_socket):
+    d1, d2 = lan.directors
+    server, client = open_socket(d1, VPN_PORT), open_socket(lan.hosts.client, 4000)
+    clocks, time_server = [open_socket(director, 123) for director in (d1, d2)], open_socket(lan.hosts.client, 123)
+    _listener = open_socket(lan.hosts.client, 25, socket.SOCK_STREAM)
+    waiting = open_socket(d1, kind=socket.SOCK_STREAM)
+    waiting.connect(at("10.0.0.9", 25))
+    assert (exchange(client, server, VIP), find_source(clocks[0], time_server, "10.0.0.9")) == ([VIP], VIP)
+    stand_by(d1)
+    assert await_end(waiting, 5) == "ConnectionAbortedError"
+    assert [find_source(clock, time_server, "10.0.0.9") for clock in clocks] == ["10.0.0.1", VIP]
+    with pytest.raises(PermissionError):
+        server.sendto(b"keepalive", at("10.0.0.9", 4000))
+    assert exchange(client, open_socket(d2, VPN_PORT), VIP) == [VIP]
