@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: "{{ $labels.code }} {{ $labels.subject }} on {{ $labels.instance }}: lvs-agent status says more"
       - alert: LvsStatusNotClean
-        expr: "count without (code, subject) (lvs_agent_problem{level=\"warning\",code!~\"server-drained|server-down|in-standby\"})"
+        expr: "count without (code, subject) (lvs_agent_problem{level=\"warning\",code!~\"server-drained|server-down|in-standby|certificate-expir.*\"})"
         for: 10m
         labels:
           severity: warning
@@ -122,6 +122,13 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.real_server }} of {{ $labels.virtual_server }} is down, as {{ $labels.instance }} sees it"
+      - alert: LvsCertificateNotRenewed
+        expr: "lvs_agent_problem{level=\"warning\",code=~\"certificate-expir.*\"} == 1"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.code }} in {{ $labels.subject }}: lvs-agent status on {{ $labels.instance }} has server and date"
       - alert: LvsDrainForgotten
         expr: "lvs_agent_real_server_drained == 1"
         for: 1d

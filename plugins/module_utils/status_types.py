@@ -202,6 +202,8 @@ class Check(_Check, total=False):
     """Only after a failure: the value of its FailureKind."""
     status: int
     """The HTTP status code, if it is the reason of the failure."""
+    expired: bool
+    """Only if an expired certificate is that reason."""
 
 
 class Load(TypedDict):
@@ -419,10 +421,25 @@ class _CheckerHost(TypedDict):
     kernel: str
 
 
+class CertificateRow(TypedDict):
+    """The certificate of a server, or of a tracked check. `expires_at`: seconds since the epoch."""
+
+    service: str
+    server: str
+    expires_at: float
+
+
+class TrackerPart(TypedDict, total=False):
+    """The part of the tracker."""
+
+    certificates: list[CertificateRow]
+
+
 class CheckerHost(_CheckerHost, total=False):
     """The part of the checker without its services. `kernel` is "ok", or why the table is out of reach."""
 
     announced: Announced
+    certificates: list[CertificateRow]
     removed: list[RemovedServer]
     weights: list[Weight]
 
@@ -563,6 +580,7 @@ class Status(Own, total=False):
     problems: list[ProblemRow]
     vrrp: Vrrp | None
     checker: Checker | None
+    tracker: TrackerPart | None
     peers: Peers | None
     segment: Segment | None
     bfd: Bfd | None

@@ -65,6 +65,7 @@
         TCP_CHECK: {connect_timeout: 1}
         SSL_GET:
           enable_sni: true
+          reject_expired: true
           url:
             - {path: /health}
         virtualhost: example.com

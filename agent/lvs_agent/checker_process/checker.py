@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
 
 from .. import realtime
+from ..checks import certificates_io
 from ..checks.runner_io import Runner
 from ..control import events
 from ..ipc import messages
@@ -452,6 +453,8 @@ class Checker:
         }
         if self.weights:
             rest["weights"] = checker_status.list_weights(self.weights)
+        if seen := certificates_io.list_rows(self.runner.context.certificates):
+            rest["certificates"] = seen
         if removed := list(self.removed.status()):
             rest["removed"] = removed
         announced = self.announcements.status() if self.announcements is not None else None

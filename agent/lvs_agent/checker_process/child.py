@@ -44,7 +44,7 @@ from .local_node_io import KERNEL
 from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
-from .problems import list_problems
+from .problems import list_certificate_problems, list_problems
 from .quorums import report_quorums
 from .resets_io import Resets
 from .service_rules_io import list_missing_rules
@@ -163,6 +163,7 @@ def run(
         checker.status,
         problems=lambda: [
             *list_problems(checker.runner.context, len(checker.plan.checks)),
+            *list_certificate_problems(checker.runner.context, checker.plan.services, checker.states),
             *checker.methods.list_problems(),
             *checker.settings.local_node.list_problems(),
             *checker.dns.list_problems(),

@@ -4,15 +4,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
+from ..checks import certificates_io
 from ..checks.upstream_io import list_lost_upstreams
 from ..problem import Finding, make_finding
 from ..text import format_count
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
+    from ..plan.checks import Service
+    from ..pool.state import State
+
+
+def list_certificate_problems(
+    context: Context, services: Mapping[str, Service], states: Mapping[str, State]
+) -> Iterator[Finding]:
+    """states: of the pools. A server that has left the file is still checked, but needs no new certificate."""
+
+    def name_server(service: str, server: str) -> str:
+        block = services[service].real_servers[server]
+        return block.snmp_name or block.address
+
+    seen = {key: urls for key, urls in context.certificates.items() if key.server not in services[key.service].leaving}
+    watched = {key.service for key in seen}
+    working = {name for name in watched if not all(one.failed for one in states[name].server_states.values())}
+    return certificates_io.list_problems(seen, working, name_server)
 
 
 def list_problems(context: Context, checks: int) -> Iterator[Finding]:

@@ -219,6 +219,7 @@ def _check(check: Check, state: State, last: LastAttempt | None, now: float, ris
     text = f'"text":{_quoted(outcome.text)},"age":{now - at:.3f},"took":{duration:.6f}'
     if not outcome.ok:
         text += f',"kind":"{outcome.kind.value}"' + (f',"status":{outcome.status}' if outcome.status else "")
+        text += ',"expired":true' if outcome.expiry is not None and outcome.expiry.has_failed else ""
     return f'{row},"ok":{_JSON_BOOLEANS[outcome.ok]},{text}}}'
 
 

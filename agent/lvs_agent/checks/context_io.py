@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable
 from ..system import open_files_io
 from ..system.watched_files_io import Texts
 from .connecting_io import Connecting
-from .outcome import Conversation, Outcome
+from .outcome import Conversation, Expiry, Outcome
 from .path_io import Paths
 from .protocols.http import HttpCheck
 from .protocols.tcp import ACCEPTED
@@ -76,6 +76,8 @@ class Context:
         """The checks that fail on a read-only server, because their service has a primary that accepts writes."""
         self.tls_servers: set[str] = set()
         """The addresses and ports of the databases that have ever offered TLS."""
+        self.certificates: dict[Key, dict[int, Expiry]] = {}
+        """What each check has last seen, by its url."""
         self._contexts: dict[Tls, ssl.SSLContext] = {}
         self._warned: dict[Key, float] = {}
         self.connecting = Connecting(loop)
@@ -87,6 +89,7 @@ class Context:
         self._warned.pop(key, None)
         self.failing.pop(key, None)
         self.outranked.discard(key)
+        self.certificates.pop(key, None)
 
     def forget_certificates(self) -> None:
         """Read the files for TLS again at their next use."""
@@ -116,6 +119,13 @@ class Context:
         if isinstance(conversation, Upgradable):
             return StartTls(conversation, secured, is_optional=tls.is_optional)
         return secured
+
+    def note_certificate(self, key: Key, step: int, expiry: Expiry | None, *, is_up: bool) -> None:
+        """Keep what an attempt has seen. Of a server that is down for another reason, nothing is known any more."""
+        if expiry is not None:
+            self.certificates.setdefault(key, {})[step] = expiry
+        elif not is_up:
+            self.certificates.pop(key, None)
 
     def warn(self, key: Key, name: str, text: str) -> None:
         """Log a warning, at most once a day for each check."""

@@ -26,6 +26,16 @@ class AgentAnswer(NamedTuple):
     unknown: tuple[str, ...] = ()
 
 
+class Expiry(NamedTuple):
+    """When a server's certificate expires, in seconds since the epoch."""
+
+    expires_at: float | None
+    """None: the verification has found it expired, and then does not show it."""
+    warn_at: float
+    has_failed: bool
+    """It has expired, and that fails the check."""
+
+
 class Outcome(NamedTuple):
     """The outcome of one attempt: success or failure, a text, and the effect on the weight.
 
@@ -52,6 +62,7 @@ class Outcome(NamedTuple):
     """What a database says of its data, as a primary or as a standby."""
     may_be_tls: bool = False
     """After a failure inside TLS: the same request may succeed in clear text."""
+    expiry: Expiry | None = None
 
 
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)

@@ -149,6 +149,9 @@ class Task(Generic[CheckT_co]):
         elif self.schedule.max_delay_loop and outcome.ok:
             after = extend_pause(self.schedule, after, duration, now)
         self.state = after
+        if outcome.expiry is not None or (context.certificates and not after.up):
+            for key in self.keys:
+                context.note_certificate(key, before.step, outcome.expiry, is_up=after.up)
         if context.failing:
             for key in self.keys:
                 context.failing.pop(key, None)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wraps a conversation in TLS by memory buffers (ssl.MemoryBIO), so that it needs no socket.
 
-As in keepalived, a check verifies the certificate only if configured to.
+As in keepalived, a check verifies the certificate only if configured to. It reads its date in any case.
 """
 
 from __future__ import annotations
@@ -16,18 +16,21 @@ import sysconfig
 import time
 from typing import TYPE_CHECKING
 
-from ..text import format_count
-from .outcome import Conversation, Outcome, Step
+from ..certificate import Certificate, describe_expiry, read_certificate
+from .outcome import Conversation, Expiry, Outcome, Step
 from .protocols.http import HttpConversation
 
 if TYPE_CHECKING:
     from .tls_settings import Tls
 
 _CHUNK_SIZE = 16384
-_DAY = 86400
+_HAS_EXPIRED = 10
+"""OpenSSL's X509_V_ERR_CERT_HAS_EXPIRED."""
 _NOT_TLS = ("WRONG_VERSION_NUMBER", "PACKET_LENGTH_TOO_LONG", "RECORD_LAYER_FAILURE")
 _NO_CERTIFICATE = ("TLSV1_ALERT_INTERNAL_ERROR", "TLSV1_UNRECOGNIZED_NAME")
 """What Caddy, and nginx with ssl_reject_handshake, send to a client that names no site."""
+_CERTIFICATE_REQUIRED = ("ALERT_CERTIFICATE_REQUIRED", "ALERT_HANDSHAKE_FAILURE", "ALERT_BAD_CERTIFICATE")
+"""After our second flight, these mean that it lacked a certificate. TLS 1.2 has no alert of its own for that."""
 
 
 class TlsConversation(Conversation):
@@ -36,7 +39,7 @@ class TlsConversation(Conversation):
     sni: the server name to send, or None. tls: the settings for the expiry warning and the TLS shutdown.
     """
 
-    __slots__ = ("_expires", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls", "has_data")
+    __slots__ = ("_certificate", "_flights", "_incoming", "_inner", "_object", "_open", "_outgoing", "_tls", "has_data")
 
     def __init__(self, context: ssl.SSLContext, sni: str | None, inner: Conversation, tls: Tls) -> None:
         self._tls = tls
@@ -45,7 +48,8 @@ class TlsConversation(Conversation):
         self._object = context.wrap_bio(self._incoming, self._outgoing, server_hostname=sni)
         self._inner = inner
         self._open = False
-        self._expires: object = None
+        self._flights = 0
+        self._certificate: Certificate | None = None
         self.has_data = False
         """Whether the server has sent anything inside TLS."""
 
@@ -69,7 +73,7 @@ class TlsConversation(Conversation):
         if not self._open:
             return Outcome(False, "closed during the TLS handshake")
         outcome = self._advance()[1]
-        return self._inner.ended() if outcome is None else outcome
+        return self._check_expiry(self._inner.ended()) if outcome is None else outcome
 
     @property
     def has_total_timeout(self) -> bool:
@@ -83,19 +87,20 @@ class TlsConversation(Conversation):
     def on_timeout(self) -> Outcome | None:
         """Return the outcome that the inner conversation knows already, if any."""
         outcome = self._inner.on_timeout()
-        return self._check_expiry(outcome) if outcome is not None and outcome.ok else outcome
+        return outcome and self._check_expiry(outcome)
 
     def _check_expiry(self, outcome: Outcome) -> Outcome:
-        """Add a warning to a good outcome if the certificate expires soon."""
-        end = self._expires
-        if not isinstance(end, str):
+        """Add what the certificate's date means. Clients refuse it before they send a request, so that comes first."""
+        certificate, now = self._certificate, time.time()
+        if certificate is None:
             return outcome
-        days = (ssl.cert_time_to_seconds(end) - time.time()) / _DAY
-        return (
-            outcome
-            if days > self._tls.expiry
-            else outcome._replace(warning=f"the certificate expires in {format_count(round(days), 'day')}")
-        )
+        knows_site = self._object.server_hostname is not None  # or this may be the certificate of another site
+        has_failed = self._tls.reject_expired and knows_site and certificate.is_refused(now)
+        expiry = Expiry(certificate.expires_at, certificate.find_warning_time(self._tls.expiry), has_failed)
+        if now < expiry.warn_at:
+            return outcome._replace(expiry=expiry)
+        text = f"the certificate {describe_expiry(certificate.expires_at, now)}"
+        return Outcome(False, text, expiry=expiry) if has_failed else outcome._replace(expiry=expiry, warning=text)
 
     def _advance(self) -> Step:
         try:
@@ -110,15 +115,23 @@ class TlsConversation(Conversation):
             # Many web servers close without a close_notify: evaluate the data so far.
             outcome = self._inner.ended() if self._open else Outcome(False, "closed during the TLS handshake")
         except ssl.SSLCertVerificationError as error:
-            outcome = Outcome(False, f"certificate: {error.verify_message}")
+            expiry = Expiry(None, 0.0, has_failed=True) if error.verify_code == _HAS_EXPIRED else None
+            outcome = Outcome(False, f"certificate: {error.verify_message}", expiry=expiry)
         except ssl.SSLError as error:
-            outcome = Outcome(False, f"TLS: {error.reason or error}{self._explain_error(error.reason)}")
-        if outcome is not None and outcome.ok and self._tls.expiry:
+            outcome = self._judge_error(error)
+        if outcome is not None:
             outcome = self._check_expiry(outcome)
         if outcome is not None and self._open and self._tls.compliant:
             with contextlib.suppress(ssl.SSLError):
                 self._object.unwrap()
+        self._flights += bool(self._outgoing.pending)
         return self._outgoing.read(), outcome
+
+    def _judge_error(self, error: ssl.SSLError) -> Outcome:
+        is_turned_away = self._flights > 1 and not self.has_data and str(error.reason).endswith(_CERTIFICATE_REQUIRED)
+        if not is_turned_away or self._tls.certificate or not isinstance(self._inner, HttpConversation):
+            return Outcome(False, f"TLS: {error.reason or error}{self._explain_error(error.reason)}")
+        return self._inner.on_certificate_required()
 
     def _explain_error(self, reason: str | None) -> str:
         if self._open:
@@ -135,8 +148,9 @@ class TlsConversation(Conversation):
         self._open = True
         if self._tls.alpn and self._object.selected_alpn_protocol() != self._tls.alpn:
             return Outcome(False, f"TLS: the server does not offer {self._tls.alpn} by ALPN")
-        if self._tls.expiry:  # now, because OpenSSL refuses it after an end without close_notify
-            self._expires = (self._object.getpeercert() or {}).get("notAfter")
+        if self._tls.expiry != 0:  # now, because OpenSSL refuses it after an end without close_notify
+            site = self._object.server_hostname
+            self._certificate = read_certificate(self._object.getpeercert(binary_form=True), site)
         return self._write(self._inner.opened())
 
     def _pass_on(self, data: bytes) -> Outcome | None:

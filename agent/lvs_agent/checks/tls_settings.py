@@ -13,8 +13,8 @@ class Tls:
 
     enable_sni: send sni_name or, if that is None, the virtual host of the url or the check. verify: the certificate
     must be trusted and match the server name, or else the address. expiry: warn so many days before the certificate
-    expires, 0 for never. compliant: end TLS with a close_notify (tls_compliant). alpn: the
-    protocol that the server must agree to. is_optional: a check of a database may go on in clear text.
+    expires; None: by its lifetime; 0: do not watch it. compliant: end TLS with a close_notify (tls_compliant). alpn:
+    the protocol that the server must agree to. is_optional: a check of a database may go on in clear text.
     """
 
     enable_sni: bool = False
@@ -24,10 +24,11 @@ class Tls:
     key: str | None = None
     password: str | None = None
     verify: bool = False
-    expiry: int = 0
+    expiry: int | None = None
     compliant: bool = False
     alpn: str | None = None
     is_optional: bool = False
+    reject_expired: bool = False
 
 
 class TlsCheck:

@@ -128,6 +128,12 @@ def _checks(read: Callable[[Check], float | None]) -> Callable[[Status], Iterato
     return samples
 
 
+def _sample_certificates(status: Status) -> Iterator[Sample]:
+    for part in (status.get("checker"), status.get("tracker")):
+        for row in part.get("certificates", ()) if part else ():
+            yield (row["service"], row["server"]), float(row["expires_at"])
+
+
 def _sample_service_info(status: Status) -> Iterator[Sample]:
     for each in read_services(status):
         yield (each["name"], each.get("label", ""), each.get("method", ""), each.get("scheduler", "")), 1.0
@@ -516,6 +522,13 @@ FAMILIES: tuple[Family, ...] = (
     Family("real_server_drained", "gauge", "1 for each drained server.", ("real_server", "by"), _sample_drains),
     Family("check_up", "gauge", "1 while the check succeeds.", _CHECK, _checks(lambda c: float(c["up"]))),
     Family("check_duration_seconds", "gauge", "How long its last run took.", _CHECK, _checks(lambda c: c.get("took"))),
+    Family(
+        "certificate_expiry_timestamp_seconds",
+        "gauge",
+        "When the certificate of a real server expires. For a tracked check, the labels are its name and its keyword.",
+        _SERVER,
+        _sample_certificates,
+    ),
     Family("checks_total", "counter", "Runs of all checks.", (), _one(_checker("checks"))),
     Family(
         "announced",

@@ -124,7 +124,7 @@ def _list_faults(service: Service, results: _Results) -> Iterator[tuple[_Fault, 
         impairment = find_impairment(service, server, reasons)
         if impairment and impairment.code == "server-drained":  # its application may well be stopped
             yield _Fault(impairment.code, "drained"), name
-        elif impairment:
+        elif impairment and not any(check.get("expired") for check in server["checks"]):  # it has a code of its own
             yield _Fault(impairment.code, impairment.word, results.read(server)), name
         if server.get("flapping") and ServerReason.DRAINED not in reasons:
             yield _Fault("server-flapping", "flapping"), name

@@ -225,9 +225,10 @@ def _http(real: Real, declared: model.HttpGet) -> HttpCheck:
             files.key if files else None,
             files.password if files else None,
             bool(declared.tls_verify),
-            effective.tls_expiry(declared) if declared.tls_verify else 0,
+            declared.tls_expiry,
             bool(declared.tls_compliant or any(getattr(url, "tls_compliant", None) for url in declared.urls)),
             "h2" if declared.http2 else None,
+            reject_expired=bool(declared.reject_expired),
         )
     protocol = "2" if declared.http2 else (declared.http_protocol or "1.0").upper()
     tls_fallback = bool(declared.tls_fallback) and tls is None

@@ -65,8 +65,7 @@ def own_check(block: model.VirtualServer, server: model.RealServer, declared: mo
 def _tls(declared: model.TlsCheck) -> Tls | None:
     if not effective.may_use_tls(declared):
         return None
-    verify = bool(declared.tls_verify)
-    expiry = effective.tls_expiry(declared) if verify else 0
+    verify, expiry = bool(declared.tls_verify), declared.tls_expiry
     return Tls(declared.tls_name is not None, declared.tls_name, declared.tls_ca, verify=verify, expiry=expiry)
 
 

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
+from ..checks import certificates_io
 from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.runner_io import Runner
 from ..checks.transports import DatagramCheck
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
+    from ..problem import Finding
 
 WITHOUT_FLOOR = "\0without floor"
 """Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""
@@ -79,6 +81,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
         loop,
         tracker.configure,
         tracker.status,
+        problems=tracker.list_problems,
         handlers={messages.Quorums: tracker.on_quorums},
         without_parent=lambda: loop.wake("orphaned", loop.now() + handover_file.ORPHAN_TIME, lambda _now: loop.stop()),
     )
@@ -152,7 +155,14 @@ class Tracker:
 
     def status(self) -> dict[str, object]:
         """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
-        return {"checks": len(self._plans), "not_made": self._runner.context.local_errors}
+        context = self._runner.context
+        seen = certificates_io.list_rows(context.certificates)
+        return {"checks": len(self._plans), "not_made": context.local_errors, "certificates": seen}
+
+    def list_problems(self) -> Iterator[Finding]:
+        """List the certificates that need attention."""
+        seen = self._runner.context.certificates
+        return certificates_io.list_problems(seen, (), lambda _check, _keyword: "the tracked application")
 
     def on_quorums(self, message: messages.Quorums) -> None:
         """Take the checker's answer."""

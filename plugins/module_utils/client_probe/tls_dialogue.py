@@ -1,13 +1,15 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A request of the client probe inside TLS, on buffers in memory. The certificate is left to the health check."""
+"""A request of the client probe inside TLS, on buffers in memory. Of the certificate, only the date counts."""
 
 from __future__ import annotations
 
 import ssl
+import time
 from typing import TYPE_CHECKING
 
+from ..certificate import describe_expiry, read_certificate
 from .dialogue import Dialogue
 from .records import BAD_RESPONSE, PAGE, SERVED, Outcome
 
@@ -42,10 +44,19 @@ class TlsDialogue(Dialogue):
         self._incoming.write(data)
         return self._advance()
 
+    def _check_expiry(self) -> None:
+        """Without the site's name, the server may show a certificate that no client gets."""
+        site, now = self.request["tls_name"], time.time()
+        if site and not self.request.get("accepts_expired"):
+            certificate = read_certificate(self._tls.getpeercert(binary_form=True), site)
+            if certificate is not None and certificate.is_refused(now):
+                self.finish(BAD_RESPONSE, f"the certificate {describe_expiry(certificate.expires_at, now)}")
+
     def _advance(self) -> bytes:
         try:
             self._tls.do_handshake()
             if self._unsent:
+                self._check_expiry()
                 self._tls.write(self._unsent)
                 self._unsent = b""
             while self.outcome is None:

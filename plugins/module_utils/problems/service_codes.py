@@ -23,7 +23,7 @@ CODES = (
         "Every real server of a service fails its checks. This is only a warning if the "
         "service fails open to servers that can be reached.",
         "repair what the check has seen, or correct the check",
-        covered_by=("no-server",),
+        covered_by=("no-server", "certificate-expired"),
     ),
     Code(
         "dns-failed",
@@ -288,6 +288,22 @@ CODES = (
         "The responses of a NAT server do not pass the director, or a director drops those of a DR or TUN server.",
         "NAT: make a VIP the server's gateway, or use snat. DR and TUN: use another gateway, or accept_local",
         aliases=("route-back",),
+    ),
+    Code(
+        "certificate-expired",
+        ERROR,
+        Source.AGENT,
+        "The certificate of a real server or a tracked application has expired. This is only a warning while another "
+        "server works, or if the check passes all the same.",
+        "renew the certificate, and reload the server that uses it; if it is valid, correct this host's clock",
+        fails_clients=True,
+    ),
+    Code(
+        "certificate-expiring",
+        WARNING,
+        Source.AGENT,
+        "A certificate is near the end of its lifetime, and has not been renewed.",
+        "renew the certificate, and reload the server that uses it; see why its ACME client has not done so",
     ),
     Code(
         "upstream-lost",

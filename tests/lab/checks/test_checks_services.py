@@ -50,9 +50,9 @@ class Case(NamedTuple):
 
 LOGIN = ("login check", "passwd secret")
 WRONG = ("login check", "passwd other")
-TLS = ("tls", "tls_verify", "tls_ca CAFILE")
+TLS = ("tls", "tls_verify", "tls_expiry 14", "tls_ca CAFILE")
 URL = ("url {", "path /", "}")
-VERIFY = "@lvs_agent tls_verify"
+VERIFY = "@lvs_agent tls_verify\n@lvs_agent tls_expiry 14"
 CASES = {
     "http": Case("HTTP_GET", 80, True, URL),
     "http-page": Case("HTTP_GET", 80, False, ("url {", "path /absent", "}")),
@@ -226,7 +226,7 @@ def test_healthy_servers_and_wrong_answers(watch: Watch) -> None:
 def test_a_verified_certificate_that_ends_soon_is_said_once_a_check(watch: Watch) -> None:
     names = sorted(text.partition(": ")[0] for text in watch.warnings)
     assert set(names) == {f"{name}-{family}" for family in FAMILIES for name, case in CASES.items() if case.up and {"tls_verify", VERIFY} & set(case.lines)}  # fmt: skip
-    assert {text.partition(": ")[2] for text in watch.warnings} == {"the certificate expires in 10 days"}
+    assert {text.partition(": ")[2].partition(" on ")[0] for text in watch.warnings} == {"the certificate expires"}
 
 
 class Page(Conversation):

@@ -47,6 +47,10 @@ FIRES = {
             f'lvs_agent_problem{{code="server-drained",level="warning",{D1}}}': "1x4000",
         },
     ),
+    "LvsCertificateNotRenewed": (
+        {f'lvs_agent_problem{{code="certificate-expiring",level="warning",{D1}}}': "1x4000"},
+        {f'lvs_agent_problem{{code="certificate-expired",level="critical",{D1}}}': "1x4000"},
+    ),
     "LvsNoMaster": (
         {f'lvs_agent_vrrp_state{{{VI},state="MASTER",{D1}}}': NEVER},
         {f'lvs_agent_vrrp_state{{{VI},state="MASTER",{d}}}': v for d, v in ((D1, NEVER), (D2, "1x4000"))},

@@ -174,7 +174,7 @@ def own(kind: str, *lines: str) -> str:
         (own("SIP_CHECK", "transport sctp"), [("unknown-value", 8)]),
         (file("SSL_GET {\n@lvs_agent tls_verify\nurl {\npath /\n}\n}"), []),
         (file("SSL_GET {\ntls_verify\nurl {\npath /\n}\n}"), [("agent-word", 8)]),
-        (file("SSL_GET {\n@lvs_agent tls_expiry 3\nurl {\npath /\n}\n}"), [("useless-option", 8)]),
+        (file("SSL_GET {\n@lvs_agent tls_expiry 3\nurl {\npath /\n}\n}"), []),
         (file("TCP_CHECK {\ndata_path\n}"), [("agent-word", 8)]),
         (own("FTP_CHECK", "data_path"), []),
     ],

@@ -66,6 +66,7 @@ STATUS = {
     "segment": {"findings": [{"code": "vrid-clash"}, {"code": "vrid-clash"}]},
     "checker": {
         "kernel": "ok",
+        "certificates": [{"service": "[192.0.2.80]:tcp:80", "server": NASTY, "expires_at": 2e9}],
         "services": [
             {
                 "name": "[192.0.2.80]:tcp:80",

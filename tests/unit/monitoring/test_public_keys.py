@@ -38,7 +38,7 @@ PUBLIC = {
     "VrrpRouters": "instances groups mastership returning acquisitions tracking notify_fifo lateness_seconds stalls "
     "packets_for_others reloads",
     "Vrrp": "fallback",
-    "Check": "check target up has_run failures next successes rise ok age took kind status",
+    "Check": "check target up has_run failures next successes rise ok age took kind status expired",
     "Load": "weight share moving_to drained most_connections dry_run",
     "Failure": "check age",
     "Server": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
@@ -55,7 +55,9 @@ PUBLIC = {
     "Pipe": "path dropped",
     "SyncDaemon": "role interface id group port ttl maxlen",
     "Announced": "table withdrawn refused daemon routers addresses",
-    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced removed weights",
+    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced removed weights certificates",
+    "CertificateRow": "service server expires_at",
+    "TrackerPart": "certificates",
     "Checker": "services",
     "Director": "answers trouble master returning settled services syncid reached revision both_master "
     "same_services other_revision_seconds connections_taken",
@@ -72,7 +74,7 @@ PUBLIC = {
     "Segment": "findings looks age failed",
     "Bfd": "sessions",
     "Own": "version program pid config processes watchers",
-    "Status": "problems vrrp checker peers segment bfd",
+    "Status": "problems vrrp checker tracker peers segment bfd",
     "Event": "time event",
     "PublicStatus": "time host cluster events",
     "ProblemRow": "code severity subject subjects remedy",

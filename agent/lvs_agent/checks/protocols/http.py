@@ -40,6 +40,8 @@ _METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 _STATUS_LINE = re.compile(rb"HTTP/[0-9.]+ ([0-9]{3})(?: |\r\n)")
 _TLS_COMPLAINT = re.compile(rb"HTTP request (?:was sent )?to (?:an )?HTTPS|speaking plain HTTP to an SSL")
 """What Go's servers, nginx and Apache write with status 400 in response to a request without TLS."""
+_CERTIFICATE_COMPLAINT = b"No required SSL certificate was sent"
+"""What nginx writes with status 400. Other servers end the handshake."""
 _COMPLAINT_SIZE = 1024
 _EXPECTS_TLS = "the server expects TLS: use type https, or SSL_GET"
 _REDIRECT_TO_TLS = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
@@ -192,6 +194,8 @@ class HttpConversation(Conversation):
             return Outcome(False, "response is not HTTP" if self._header else "closed without a response")
         url = self._url
         outcome = evaluate_response(url, self._status, self.hexdigest(), self._content)
+        if outcome.status == 400 and _CERTIFICATE_COMPLAINT in self._content:
+            return self.on_certificate_required()
         if outcome.status and (cause := self._explain_status()):
             return outcome._replace(text=f"{outcome.text}; {cause}")
         fault = self._body.find_fault()
@@ -200,6 +204,11 @@ class HttpConversation(Conversation):
         if outcome.ok and url.match is not None and url.match.no_match:
             return Outcome(False, f"{url.path}: {fault}")
         return outcome._replace(warning=f"{url.path}: {fault}")
+
+    def on_certificate_required(self) -> Outcome:
+        """The site admits only clients with a certificate. That is a login, so it passes where status 401 would."""
+        is_accepted = evaluate_response(self._url, 401, "", b"").ok
+        return Outcome(is_accepted, f"{self._url.path}: the server asks for a client certificate")
 
     def _explain_status(self) -> str:
         """Return why the server refuses this request although it may serve its clients; '' if that is not known."""

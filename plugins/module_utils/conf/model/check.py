@@ -23,6 +23,11 @@ PRIMARY_TIMEOUT = 15.0
 """Seconds. With its defaults, Patroni promotes no other server until 20 s after the primary has fallen silent."""
 PROXY_VERSION = Choice(("v1", "v2"))
 
+TLS_EXPIRY_HELP = (
+    "warn this many days before the certificate expires; 0: do not watch it"
+    " (default: in the last fifth of its lifetime, at most 14 days)"
+)
+
 
 @declared
 class Check(Declared):
@@ -224,11 +229,9 @@ class SslGet(HttpGet):
         "the certificate must be trusted (by SSL ca or the system), and valid for the name sent or the address",
         agent=True,
     )
-    tls_expiry: int | None = key(
-        Int(0, 3650),
-        "log a warning this many days before a verified certificate expires",
-        default=14,
-        agent=True,
+    tls_expiry: int | None = key(Int(0, 3650), TLS_EXPIRY_HELP, agent=True)
+    reject_expired: bool | None = key(
+        OnOff(), "if the check sends a server name, an expired certificate fails, also without tls_verify", agent=True
     )
 
 

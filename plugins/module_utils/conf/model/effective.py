@@ -442,12 +442,6 @@ def may_use_tls(check: model.TlsCheck) -> bool:
     return isinstance(check, model.SqlCheck) if check.tls is None else check.tls
 
 
-def tls_expiry(check: object) -> int:
-    """The number of days before a verified certificate expires from which a warning is logged."""
-    configured: int | None = getattr(check, "tls_expiry", None)
-    return 14 if configured is None else configured
-
-
 def misc_timeout(virtual_server: model.VirtualServer, check: model.MiscCheck) -> float:
     """The time limit of a MISC_CHECK script in seconds: misc_timeout, or else the delay_loop of the virtual server."""
     return check.misc_timeout or _first(virtual_server.delay_loop, otherwise=60.0)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, ClassVar
 from ..kinds.fields import declared, key
 from ..kinds.http_lines import HeaderLine
 from ..kinds.scalars import Choice, Flag, Int, OnOff, Word
-from .check import PROXY_VERSION, NetworkCheck
+from .check import PROXY_VERSION, TLS_EXPIRY_HELP, NetworkCheck
 
 if TYPE_CHECKING:
     from ..kinds.values import HttpHeader
@@ -46,7 +46,7 @@ class TlsCheck(StreamCheck):
         OnOff(), "the certificate must be trusted, and valid for tls_name or else the address"
     )
     tls_ca: str | None = key(Word(), "file with trusted certificates (default: the system's)")
-    tls_expiry: int | None = key(Int(0, 3650), "log a warning this many days before a certificate expires", default=14)
+    tls_expiry: int | None = key(Int(0, 3650), TLS_EXPIRY_HELP)
 
 
 @declared

@@ -118,7 +118,7 @@ def own_words_have_a_use(context: RuleContext, _server: model.VirtualServer, rea
         if isinstance(check, model.SqlCheck) and check.tls_certificate is None:
             _useless(context, check, ("tls_key",), "tls_certificate")
         if isinstance(check, (model.TlsCheck, model.SslGet)) and not check.tls_verify:
-            _useless(context, check, ("tls_ca", "tls_expiry"), "tls_verify")
+            _useless(context, check, ("tls_ca",), "tls_verify")
         if isinstance(check, model.SqlCheck) and check.login is None:
             _useless(context, check, ("passwd", "database", "request"), "login")
 

@@ -37,6 +37,7 @@ _ANY_DNS_RESPONSE = {
 }
 """Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
 resolvers and authoritative servers have none in common."""
+_OF_AGENT = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired"}
 _ACCOUNT = {"login": "login", "password": "passwd"}
 UPSTREAM_TIMERS = {"delay_loop": 10, "warmup": 1, "connect_timeout": 5, "retry": 2, "delay_before_retry": 1}
 """Each of these queries goes upstream, where it can be slow or get lost."""
@@ -71,8 +72,9 @@ def ask_for_page(word: str, written: Block) -> Block:
         url["status_code"] = written["status_code"]
     elif "path" not in written:
         url["status_code"] = list(_FRONT_PAGE_STATUSES)
-    has_name = word == "SSL_GET" and "'virtualhost':" in str(written)  # also in the check, or in a real server
-    return {word: {"enable_sni": True, "url": [url]} if has_name else {"url": [url]}}
+    # The name can also stand in the check, or in a real server.
+    has_name = word == "SSL_GET" and any(f"'{key}':" in str(written) for key in ("virtualhost", "sni_name"))
+    return {word: {"enable_sni": True, "reject_expired": True, "url": [url]} if has_name else {"url": [url]}}
 
 
 def ask_for_name(word: str, written: Block) -> Block:
@@ -112,6 +114,12 @@ def spare_upstream(conditions: Block, written: Block) -> Block:
         return conditions
     query = {**conditions["DNS_CHECK"], "delay_loop": 1}
     return {**conditions, "DNS_CHECK": query, "UDP_CHECK": {"payload": _ANY_DNS_RESPONSE["payload"]}}
+
+
+def drop_agent_options(checks: Block) -> None:
+    """Remove from the checks of a type what keepalived does not know."""
+    for word, option in _OF_AGENT.items():
+        checks.get(word, {}).pop(option, None)
 
 
 def make_host_check(port: object) -> Block:

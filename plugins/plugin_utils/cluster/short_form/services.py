@@ -208,7 +208,7 @@ def _adapt_defaults(defaults: Block, values: Block, *, has_keepalived: bool) -> 
         unfit.append("ops")  # the response needs the entry of its query
     if has_keepalived:
         unfit += ["fail_open", "sloppy_tcp", "bad_response_grace", "max_delay_loop", "check_first", "drain_timeout"]
-        defaults.get("HTTP_GET", {}).pop("tls_fallback", None)
+        checks.drop_agent_options(defaults)
     scheduler = chosen.get("lvs_sched", defaults["lvs_sched"])
     if scheduler != "mh":
         unfit += _OF_HASH
