@@ -50,7 +50,7 @@ def checker(last, drains=None, failed=False):
     return SimpleNamespace(
         loop=SimpleNamespace(now=lambda: 100.0, lateness=0.5),
         runner=SimpleNamespace(
-            results=lambda: iter(checks), context=SimpleNamespace(runs=7, local_errors={"EMFILE": 2})
+            results=lambda: iter(checks), context=SimpleNamespace(runs=7, local_errors={"EMFILE": 2}, certificates={})
         ),
         plan=planned,
         states=states,
