@@ -9,6 +9,7 @@ itself is gone.
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import json
 import os
@@ -220,6 +221,9 @@ class Director:
         if self._is_trying:
             self._late_trial = self._trial
         undo.log_revert(self._mask("; ".join(reasons)))
+        if state_io.read_state().get("state") == guard_states.WATCHING:
+            with contextlib.suppress(OSError):  # for a play that gives up before a slow revert has ended
+                self.publish_state(guard_states.WATCHING, reasons)
         try:
             self._install(self.change.before)
             methods_io.prune_routes(self.change.before)

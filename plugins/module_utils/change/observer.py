@@ -92,17 +92,21 @@ class Observer:
         left = ends - time.monotonic()
         self.listen(left if left > MIN_LISTEN_TIME else seconds)
         now = time.monotonic()
-        recent = max(2 * REQUEST_INTERVAL, seconds) + 0.3
+        recent = now - max(2 * REQUEST_INTERVAL, seconds) - 0.3
         window = 3 * self.expected.advert_int + 1.0
         own = self._addresses.read()  # before the engine is asked, which can take seconds
         self._refresh_unit()
         engine = read_engine(ask_keepalived=bool(self.expected.interfaces), unit=self._unit)
         table = read_table_text()
         holders = {}
-        for interface in (listener.segment.interface for listener in self._listeners):
+        for listener in self._listeners:
+            # On a starved host, seconds pass in which nothing is asked or read. That is no silence of the holder:
+            # the replies to the last two rounds of requests count, however old they are.
+            listener.read()
+            interface, since = listener.segment.interface, min([recent, *listener.asked_at])
             proxies = self._find_proxies(interface)
             for address in self.expected.addresses:
-                who = self._holders(address, interface, now - recent) | ({SELF} if address in own else NOBODY)
+                who = self._holders(address, interface, since) | ({SELF} if address in own else NOBODY)
                 # A proxy is no second holder. Where it alone responds, it stands for the holder behind it.
                 holders[f"{address} {interface}"] = who - proxies or frozenset(sorted(who)[:1])
         return View(

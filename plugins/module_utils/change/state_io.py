@@ -124,6 +124,8 @@ def follow(timeout: float, until: tuple[str, ...], *, or_applied: bool = False) 
         if not is_pending() and read_state().get("state") not in until:
             raise ChangeError(f"the process that watches the change has ended without a result: {_JOURNAL}")
         time.sleep(POLL_INTERVAL)
+    if reasons := "; ".join(read_state().get("reasons", ())):
+        raise ChangeError(f"the change is still being reverted after {timeout:.0f} s ({reasons}): {_JOURNAL}")
     raise ChangeError(f"the change has no result after {timeout:.0f} s, and will be reverted: {_JOURNAL}")
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Callable
 
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
     from .loop import Loop
 
 Log = Callable[..., None]
+_FRAMES_PER_TURN, _MAX_BACKLOG = 64, 8192
 
 
 class SegmentListener:
@@ -30,19 +32,23 @@ class SegmentListener:
         self.proxies: set[str] = set()
         self.log = log
         self.requests_sent = 0
+        self.asked_at: deque[float] = deque(maxlen=2)
+        """The times of the last two rounds of requests."""
         self.drops = 0
-        loop.watch(self.segment.socket.fileno(), READ, self._ready)
+        loop.watch(self.segment.socket.fileno(), READ, lambda _events: self.read(_FRAMES_PER_TURN))
         if interval:
             loop.every(socket_io.now(), interval, self._send_requests)
 
-    def _send_requests(self, _now: float) -> None:
+    def _send_requests(self, now: float) -> None:
+        self.asked_at.append(now)
         for address in self.addresses:
             self.requests_sent += self.segment.ask(address)
         for address in self.proxy_tests:
             self.segment.ask(address)
 
-    def _ready(self, _events: int) -> None:
-        for _turn in range(64):
+    def read(self, limit: int = _MAX_BACKLOG) -> None:
+        """Record the frames that have arrived, at most `limit`."""
+        for _frame in range(limit):
             received = self.segment.receive()
             if received is None:
                 return
