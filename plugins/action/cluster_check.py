@@ -193,8 +193,6 @@ class ActionModule(ScopedAction):
             directors.update(cluster.directors)
             for host, own in cluster.memberships.items():
                 memberships.setdefault(host, []).extend(own)
-        if not refused and total.documents:
-            total.add(check.warn_of_unused_hosts(total.documents, known))
         total.cluster_warnings.extend(yaml_numbers_io.find_in_inventory(known))
         total.cluster_warnings.extend(self._warn_of_misspelt_names(known))
         if total.errors:

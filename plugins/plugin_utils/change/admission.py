@@ -17,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction imp
 )
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Server
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Server
 
 CLUSTERS = "lvs_clusters"
 """The variable that names the clusters to change."""
@@ -100,6 +100,15 @@ def _find_refusal(change: Change, cluster: Cluster) -> str:
     return describe_losses(change, cluster)
 
 
+def _suggest_two_plays(director: Director) -> str:
+    """The short form chooses advert_int by the engine, so the user may have changed nothing but that."""
+    engine = director.initial.engine if director.initial else ""
+    first = f"run lvs.cluster.site with -e director_engine={engine}"
+    if "advert_int" in director.joint_keywords:
+        first = f"write `advert_int: 1` beside `vip`, or keep the value that your file has, and {first}"
+    return f"{first}; then change the engine in a play of its own"
+
+
 def _describe_interruption(cluster: Cluster) -> str:
     """Say that clients will fail if the holder of a joint change also changes its engine, or return ''.
 
@@ -110,7 +119,7 @@ def _describe_interruption(cluster: Cluster) -> str:
     steps = progress.plan_turns(cluster)
     for host in {step.hold.holder for step in steps.values() if step.hold}:
         director, entry = cluster.directors[host], steps[host].restore
-        remedy = "change the engine in a play of its own"
+        remedy = _suggest_two_plays(director)
         if entry and director.initial:
             changes_engine = entry.engine not in ("", director.initial.engine)
             director = replace(director, target=entry.routers, changes_engine=changes_engine)

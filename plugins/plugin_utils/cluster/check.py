@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
-from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
@@ -110,8 +110,6 @@ def check_all(inventory: Inventory) -> Outcome:
         total.errors.append(str(error))
     for directors in inventory.clusters().values():
         merge(total, check_cluster(directors, inventory))
-    if not total.errors and total.documents:
-        total.add(warn_of_unused_hosts(total.documents, inventory))
     return total
 
 
@@ -280,15 +278,3 @@ def _local_nodes(
         methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
         for finding in file_rules.check_local_node(documents[host], methods, is_automatic=False):
             yield finding.on(host).render()
-
-
-def warn_of_unused_hosts(documents: Mapping[str, model.Document], inventory: Inventory) -> Iterator[Finding]:
-    """Warnings about hosts in the real servers' group that no service uses."""
-    used = set().union(*(real_server_plan.addresses_of(document) for document in documents.values()))
-    for host in inventory.groups.get(inventory.real_servers_group, ()):
-        addresses = inventory.addresses(host) if inventory.is_derived(host) else None
-        if addresses is None or used.intersection(addresses):
-            continue
-        if not any(real_server_plan.uses_of(document, addresses) for document in documents.values()):
-            message = "no service has this host's address as a real server"
-            yield Finding(WARNING, "unused-real-server", message, "", path=host)

@@ -473,6 +473,12 @@ def test_a_joint_change_with_a_change_of_engine_is_an_interruption():
     assert change_engine(JOINT, is_protected=True, force=True).failure == ""
 
 
+def test_the_refusal_of_a_change_of_engine_names_what_to_write():
+    slower = tuple(replace(router, values={**router.values, "advert_int": "other"}) for router in ROUTERS)
+    assert "write `advert_int: 1` beside `vip`" in change_engine(slower, is_protected=True).failure
+    assert "help: run lvs.cluster.site with -e director_engine=agent" in change_engine(JOINT, is_protected=True).failure
+
+
 def roll_back_to(engine, routers, **cluster):
     history = (HISTORY[0], replace(HISTORY[1], engine=engine, routers=routers))
     return Play(replace(NEW, history=history), kind=Kind.ROLLBACK, **cluster)

@@ -26,7 +26,7 @@ ON_A_DIRECTOR = Source.AGENT | Source.HOST | Source.DOCTOR | Source.SEGMENT
 ONLY_IN_PLAYS = {
     "it judges the inventory or a variable": (
         "fwmark-addresses fwmark-variable loopback-address misplaced-keyword unknown-ports unknown-real-server"
-        " unprepared-real-server unused-real-server no-address unknown-host unknown-variable unread-variables"
+        " unprepared-real-server no-address unknown-host unknown-variable unread-variables"
         " unknown-network unreachable-from-servers vrid-changes announced-family"
     ),
     "it judges a key of the short form": "keyword-without-effect pair-or-replica track-fails-closed track-without-tls tracks-differ",

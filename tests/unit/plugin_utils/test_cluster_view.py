@@ -125,11 +125,9 @@ def test_directors_that_are_real_servers(cluster, code):
     assert membership["director"]
 
 
-def test_a_host_of_the_group_that_nobody_uses():
-    (odd,) = check_all(
-        inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r1"]}]})
-    ).cluster_warnings
-    assert odd.startswith("r2: warning[unused-real-server]")
+def test_a_server_that_has_left_its_service_may_stay_in_the_group():
+    outcome = check_all(inventory({**CLUSTER, "virtual_servers": [{**SERVICE, "real_servers": ["r1"]}]}))
+    assert outcome.cluster_warnings == []
 
 
 NOBODY = {"all": ["d1", "d2", "r1", "r2"], "lbs": ["d1", "d2"], "real_servers": ["r1", "r2"]}

@@ -88,7 +88,7 @@ CHECKED = {**NAT, "port": 81, "TCP_CHECK": {}}
 @pytest.mark.parametrize(
     ("known", "warnings"),
     [
-        (inventory(TWO_NETWORKS, [NAT], {**ADDRESSES, "r1": ["10.9.0.11"]}), ["unknown-real-server", "unused-real-server"]),
+        (inventory(TWO_NETWORKS, [NAT], {**ADDRESSES, "r1": ["10.9.0.11"]}), ["unknown-real-server"]),
         (inventory(TWO_NETWORKS, [UDP]), []),
         (inventory(TWO_NETWORKS, [UDP, CHECKED]), ["udp-weakens-tcp"]),
         (inventory(TWO_NETWORKS, [UDP, {**CHECKED, "inhibit_on_failure": True}]), []),
