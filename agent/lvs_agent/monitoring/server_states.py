@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.check_name import is_at_server
 from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import parse_kind
 
 from ..failure_kind import NO_CONNECTION
@@ -25,7 +26,7 @@ class Impairment(NamedTuple):
 
 def is_unreachable(server: Server) -> bool:
     """Return whether a check cannot reach a server, and none passes on the port of its clients."""
-    if any(check.get("ok") and check["target"] == server["name"] for check in server["checks"]):
+    if any(check.get("ok") and is_at_server(server, check) for check in server["checks"]):
         return False
     return any(parse_kind(check["kind"]) in NO_CONNECTION for check in server["checks"] if "kind" in check)
 

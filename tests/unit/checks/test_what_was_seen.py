@@ -63,4 +63,4 @@ def test_silence_stays_silence(check, response):
     ],
 )
 def test_a_failure_elsewhere_names_its_address(target, ok, name):
-    assert name_check({"name": "[10.0.0.1]:80"}, {"check": "HTTP_GET", "target": target, "ok": ok}) == name
+    assert name_check({"name": "[10.0.0.1]:tcp:80"}, {"check": "HTTP_GET", "target": target, "ok": ok}) == name
