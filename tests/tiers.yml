@@ -98,7 +98,7 @@ parts:
     lane: hosts
     alone: [test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
     needs: [hosts]
-    setup: [venv, image, deb, newkernel]
+    setup: [venv, image, deb, newkernel, chromium]
     prints_measurements: true
   interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: timed, setup: [frr]}
   monitoring:

@@ -41,7 +41,6 @@ class ServerReason(enum.Enum):
 
 
 EXPLANATIONS = {
-    ServerReason.KEPT: "kept by floor, fail_open or one_primary",
     ServerReason.NO_QUORUM: "the sorry server serves",
     ServerReason.WAITS: "the other pool serves",
     ServerReason.NOT_PRIMARY: "it passes too, but another server is the primary",

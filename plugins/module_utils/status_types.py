@@ -17,6 +17,8 @@ NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
 LEFT_OUT = "left out"
 """The `state` of a tracked script that could not be run when the file was loaded."""
+REPLICA_TEXT = "its database is a standby"
+"""The `obstacle` of a director that has no fault, and waits for the promotion of its database."""
 
 Severity = Literal["critical", "warning"]
 
@@ -302,7 +304,7 @@ class _Pool(TypedDict):
 
 class Pool(_Pool, total=False):
     """A virtual server without its real servers. `backup_pool`: only if some of these have `backup`. `traffic`, here
-    and in a Server: the kernel's counters, which the HTTP listener adds.
+    and in a Server: the kernel's counters, which only the page and the text of `status` ask for.
     """
 
     label: str
@@ -450,7 +452,21 @@ class Checker(CheckerHost):
     services: list[Service]
 
 
-class Director(TypedDict):
+class Readiness(TypedDict):
+    """Whether a linked director serves, and whether it could. `host` and `page` are empty for one of 1.4."""
+
+    host: str
+    page: str
+    """The URL of its status page, if other hosts can reach one."""
+    state: str
+    """MASTER of any virtual router, BACKUP, FAULT in all of them, or empty if that is not known."""
+    master_of: Sequence[str]
+    can_take_over: bool
+    obstacle: str
+    """Why it cannot, or else why it is the worse choice."""
+
+
+class Director(Readiness):
     """Another director, as the link shows it."""
 
     answers: bool
@@ -534,6 +550,7 @@ class _PeersOptions(TypedDict, total=False):
 class Peers(_PeersOptions):
     """The part of the peers process. `port` and `key` are "ok", or what is wrong."""
 
+    here: Readiness
     directors: dict[str, Director]
     waits_for: list[str]
     handing_over_to: list[str]

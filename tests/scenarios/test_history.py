@@ -71,13 +71,12 @@ def render_page(status, secrets=(), known_since=0.0):
 def test_the_status_has_names_history_and_balancing():
     director = start()
     fail_and_return(director)
-    assert status_text.render(read_status(director), colour=False).splitlines()[2:5] == [
-        f"web {SERVICE}  2 of 2 up  NAT wrr",
-        f"      [{ONE}]:tcp:80  up  for 1 min  weight 10  TCP_CHECK good, 1 s ago",
-        (
-            f"  r0  {SERVER}  up  for 16 s   weight 10  TCP_CHECK good, 766 ms ago; 2 transitions;"
-            " last failure 36 s ago: TCP_CHECK bad"
-        ),
+    assert status_text.render(read_status(director), colour=False, verbose=True).splitlines()[2:7] == [
+        f"web {SERVICE}  2 of 2 servers get clients  NAT wrr",
+        f"      [{ONE}]:tcp:80  up  for 1 min  TCP_CHECK good, 1 s ago; weight 10",
+        f"  r0  {SERVER}  up  for 16 s",
+        "    TCP_CHECK good, 766 ms ago; weight 10; 2 transitions; last failure 36 s ago: TCP_CHECK bad",
+        "",
     ]
 
 

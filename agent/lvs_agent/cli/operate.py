@@ -138,12 +138,13 @@ def _try_request(
 
 def status(arguments: list[str]) -> int:
     """Print the status once, or repeatedly: on a terminal as a refreshed screen, else one after the other."""
-    p = request_parser("status", "Show the running agent's problems, virtual routers and servers.")
+    p = request_parser("status", "Show the running agent's problems, the directors and the servers.")
     p.epilog = (
         "exit status: 0 the agent responded, also if it has problems; 3 it did not."
         " With --check: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (no response)"
     )
     p.add_argument("--check", action="store_true", help="act as a Nagios plugin: print only the problems")
+    p.add_argument("-v", "--verbose", action="store_true", help="also show checks that pass, priorities and internals")
     add_format(p, "print JSON; with --watch, one document on each line")
     p.add_argument(
         "--watch",
@@ -161,11 +162,11 @@ def status(arguments: list[str]) -> int:
     if options.check:
         return _check(options.socket)
     if options.watch is not None:
-        return _watch(options.socket, options.watch, as_json=as_json)
-    return _print_status(options.socket, as_json=as_json)
+        return _watch(options.socket, options.watch, as_json=as_json, verbose=options.verbose)
+    return _print_status(options.socket, as_json=as_json, verbose=options.verbose)
 
 
-def _print_status(path: str, *, as_json: bool) -> int:
+def _print_status(path: str, *, as_json: bool, verbose: bool) -> int:
     gc.disable()  # the answer may be long, and the process ends soon
     if as_json and not sys.stdout.isatty():  # for programs: as received
         text = _try_request(unix.ask_text, {"command": "status"}, path)
@@ -173,10 +174,10 @@ def _print_status(path: str, *, as_json: bool) -> int:
             return UNREADABLE
         print(text.strip()[len(_STATUS) : -1] if text.startswith(_STATUS) else text)
         return DONE
-    answer = send_request({"command": "status"}, path)
+    answer = send_request({"command": "status", "traffic": not as_json}, path)
     if answer is None:
         return UNREADABLE
-    print(json.dumps(answer["status"], indent=1) if as_json else _screen(answer["status"]))
+    print(json.dumps(answer["status"], indent=1) if as_json else _screen(answer["status"], verbose=verbose))
     return DONE
 
 
@@ -205,13 +206,14 @@ def _period(text: str) -> float:
     return seconds
 
 
-def _screen(document: Status) -> str:
+def _screen(document: Status, *, verbose: bool) -> str:
     from . import status_text  # noqa: PLC0415 - status alone needs it
 
-    return status_text.render(printable_within(document), colour=sys.stdout.isatty() and "NO_COLOR" not in os.environ)
+    colour = sys.stdout.isatty() and "NO_COLOR" not in os.environ
+    return status_text.render(printable_within(document), colour=colour, verbose=verbose)
 
 
-def _watch(path: str, seconds: float, *, as_json: bool) -> int:
+def _watch(path: str, seconds: float, *, as_json: bool, verbose: bool) -> int:
     """Repeat the status until ^C; wait for an agent that does not answer."""
     from . import status_text  # noqa: PLC0415 - as in _screen
 
@@ -221,11 +223,11 @@ def _watch(path: str, seconds: float, *, as_json: bool) -> int:
         while True:
             now = time.strftime("%H:%M:%S")
             try:
-                document = unix.ask({"command": "status"}, path)["status"]
+                document = unix.ask({"command": "status", "traffic": not as_json}, path)["status"]
             except (OSError, ValueError) as error:
                 text = json.dumps({"error": str(error)}) if as_json else f"no agent responds at {path}: {error}"
             else:
-                text = json.dumps(document, separators=(",", ":")) if as_json else _screen(document)
+                text = json.dumps(document, separators=(",", ":")) if as_json else _screen(document, verbose=verbose)
             if redraws:
                 import shutil  # noqa: PLC0415 - the screen alone needs it
 

@@ -337,6 +337,8 @@ class Standings(Fact):
     instances: Mapping[str, Standing]
     failing: frozenset[tuple[str, str]] = frozenset()
     """The kind and name of each tracked object that lowers a priority."""
+    trouble: str = ""
+    """The failed checks and other faults in words, for the status of all directors."""
 
 
 class Lease(NamedTuple):

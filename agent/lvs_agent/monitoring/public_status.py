@@ -15,18 +15,17 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.fields import Declared, keywords
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK, URL_QUERY
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import split_status_rows
 
 from . import problems
-from .status_parts import read_acquisitions, read_instances, read_services, read_trackers
+from .status_parts import read_acquisitions, read_directors, read_instances, read_services, read_trackers
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LastRun, PublicStatus, Status
 
     from ..control.recent import Entry
 
-_QUERY = re.compile(r"\?\S*[^\s:]")
 _PLACE_AND_CODE = re.compile(r".*?: (?:error|warning)\[[a-z0-9-]+\]")
 _START_LENGTH = 8
 """Characters by which a secret is recognised, because a server's answer may be cut off amid it."""
@@ -78,7 +77,7 @@ def make_mask(secrets: Iterable[str]) -> Callable[[str], str]:
         for word in longest_first:
             if len(word) > _START_LENGTH and word[:_START_LENGTH] in text:
                 text = re.sub(rf"{re.escape(word[:_START_LENGTH])}\S*", MASK, text)
-        return _QUERY.sub(f"?{MASK}", text)
+        return URL_QUERY.sub(f"?{MASK}", text)
 
     return mask
 
@@ -106,6 +105,8 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
         each.pop("output", None)
         if "last" in each:
             each["last"] = mask(each["last"])
+    for director in read_directors(status).values():
+        director["obstacle"] = mask(director["obstacle"])
     for acquisition in read_acquisitions(status).values():
         acquisition.pop("output", None)
     for service in read_services(status):

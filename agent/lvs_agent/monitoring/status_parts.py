@@ -12,6 +12,7 @@ if TYPE_CHECKING:
         Acquisition,
         Announced,
         Instance,
+        Readiness,
         Service,
         Status,
         Tracker,
@@ -40,6 +41,12 @@ def read_services(status: Status) -> list[Service]:
     """The virtual servers."""
     checker = status.get("checker")
     return (checker.get("services") if checker else None) or []
+
+
+def read_directors(status: Status) -> Mapping[str, Readiness]:
+    """The linked directors by address, after this one under ''. Empty if there are no others."""
+    peers = status.get("peers")
+    return {"": peers["here"], **peers["directors"]} if peers and peers.get("directors") and "here" in peers else {}
 
 
 def read_announced(status: Status) -> Announced | None:

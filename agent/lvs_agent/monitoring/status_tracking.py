@@ -1,10 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of `lvs-agent status` about what the virtual routers track. Pure."""
+"""The problems with what the virtual routers track. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
@@ -13,47 +13,19 @@ from ..problem import Finding, make_finding
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Acquisition, Instance, Tracked
-
-_DOUBTFUL = ("not known yet", LEFT_OUT)
-
-
-def list_rows(instances: Mapping[str, Instance]) -> list[list[object]]:
-    """A table row for each tracked object of each instance; a cell is a text, or a text and its colour."""
-    return [
-        [
-            name,
-            f"{each['kind']} {printable(each['name'])}",
-            (each["state"], "bad" if each["failing"] else "doubt" if each["state"] in _DOUBTFUL else "good"),
-            f"weight {each['weight']}{' reverse' if each['reverse'] else ''}",
-            "FAULT" if each["fault"] else f"{each['priority_change']:+d}, priority {instance['effective_priority']}",
-            (_describe_last(each), "quiet"),
-        ]
-        for name, instance in instances.items()
-        for each in instance.get("tracked", ())
-    ]
-
-
-def list_acquisition_rows(acquisitions: Mapping[str, Acquisition]) -> list[list[object]]:
-    """A table row for each instance with an `acquire` command."""
-    rows: list[list[object]] = []
-    for name, acquisition in acquisitions.items():
-        colour = "bad" if acquisition["failures"] or acquisition["demoted"] else "good"
-        last = printable(": ".join(filter(None, (acquisition["last"], acquisition.get("output")))))
-        rows.append([name, (acquisition["state"], colour), f"runs {acquisition['runs']}", (last, "quiet")])
-    return rows
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked
 
 
 def describe_faults(instance: Instance) -> str:
     """The faults of an instance, each with the last result of the tracked object that causes it."""
-    results = {f"{each['kind']} {each['name']}": _describe_last(each) for each in instance.get("tracked", ())}
+    results = {f"{each['kind']} {each['name']}": describe_last(each) for each in instance.get("tracked", ())}
     return ", ".join(f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
 
 
 def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
     """What a FAULT does not tell: failures that only lower the priority, and objects that cannot be checked."""
     for each in instance.get("tracked", ()):
-        start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", _describe_last(each)
+        start, last = f"{name} tracks {each['kind']} {printable(each['name'])}, which", describe_last(each)
         if each["kind"] == "script" and each["last"] == NOT_STARTED_TEXT:
             text = f"{start} {NOT_STARTED_TEXT} and so detects no failure"
             yield make_finding("tracked-failing", name, text, "restore the script's file, and make it executable")
@@ -69,6 +41,6 @@ def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
             yield make_finding("tracked-unchecked", name, text)
 
 
-def _describe_last(tracked: Tracked) -> str:
+def describe_last(tracked: Tracked) -> str:
     """The last result and the output, as one line."""
     return printable(": ".join(filter(None, (tracked["last"], tracked.get("output")))))

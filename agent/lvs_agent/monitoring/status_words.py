@@ -1,17 +1,45 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The words that `lvs-agent status` and the status page share. Pure."""
+"""The states and words that `lvs-agent status` and the status page share. Pure."""
 
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable
+from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, REPLICA_TEXT
+
+from ..problem import CRITICAL
 from ..server_reason import EXPLANATIONS, ServerReason
+from .server_states import find_impairment
+from .status_parts import read_instances
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Check, Pool, Request, Server
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Check,
+        Instance,
+        Pool,
+        Readiness,
+        Request,
+        Server,
+        Service,
+        Status,
+        Tracked,
+    )
+
+BAD, DOUBT, QUIET, GOOD = "bad", "doubt", "quiet", "good"
+_VRRP_KINDS = {"MASTER": GOOD, "BACKUP": QUIET, "FAULT": BAD}
+
+
+class State(NamedTuple):
+    """A state in words, and its kind: BAD, DOUBT, QUIET or GOOD. notes: lines that a table shows below it."""
+
+    word: str
+    kind: str
+    notes: tuple[str, ...] = ()
 
 
 def name_service(service: Pool) -> str:
@@ -63,9 +91,114 @@ def describe_rise(check: Check) -> str:
     return f"{check['successes']} of {check['rise']} successes" if check.get("successes") else ""
 
 
-def explain_reasons(reasons: Iterable[ServerReason]) -> list[str]:
+def judge_server(service: Service, server: Server, reasons: Collection[ServerReason]) -> State:
+    """The state of a real server."""
+    impairment = find_impairment(service, server, reasons)
+    if impairment:
+        return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
+    if server.get("standby"):
+        return State("standby", QUIET)
+    if server.get("flapping"):
+        return State("up, flapping", DOUBT)
+    if not read_weight_as_master(server):
+        return State("up, waits" if ServerReason.WAITS in reasons else "up, idle", QUIET)
+    if not server["checks"] or service.get("suspended"):
+        return State("unchecked", QUIET)
+    return State("up, starting" if ServerReason.SLOW_START in reasons else "up", GOOD)
+
+
+def describe_serving(servers: Collection[Server]) -> str:
+    """How many servers get clients. That they are up does not say so: they may be drained, or lack the VIP."""
+    serving = list(filter(read_weight_as_master, servers))
+    down = sum(1 for server in serving if server.get("held") or not server["alive"])
+    noun = "server" if len(servers) == 1 else "servers"
+    text = (
+        f"{len(serving):,} of {len(servers):,} {noun} {'gets' if 1 in (len(serving), len(servers)) else 'get'} clients"
+    )
+    return f"{text}, {down:,} of them down" if down else text
+
+
+def judge_service(service: Service, states: Iterable[State], kernel: str) -> State:
+    """The state of a virtual server. states: those of its servers. kernel: as in the checker's status."""
+    words = describe_serving(service["servers"])
+    backups_serve = "backup_pool" in service and service["backup_pool"]["in"]
+    if kernel != "ok":
+        return State("not in the kernel", BAD)
+    if service["sorry_server"] and service["sorry_server"]["in"]:
+        return State(f"{words}, the sorry server serves", BAD)
+    if not any(read_weight_as_master(each) and each["alive"] and not each.get("held") for each in service["servers"]):
+        return State(words, BAD)
+    if backups_serve:
+        return State(f"{words}, the backup servers serve", DOUBT)
+    if not service["quorum_up"]:
+        return State(f"{words}, no quorum", BAD)
+    return State(words, DOUBT if any(state.kind in (BAD, DOUBT) for state in states) else GOOD)
+
+
+def explain_reasons(service: Pool, reasons: Iterable[ServerReason]) -> list[str]:
     """Say why a server has its weight, as far as its state does not."""
-    return [EXPLANATIONS[reason] for reason in reasons if reason in EXPLANATIONS]
+    texts = (_explain_kept(service) if each is ServerReason.KEPT else EXPLANATIONS.get(each) for each in reasons)
+    return list(filter(None, texts))
+
+
+def _explain_kept(service: Pool) -> str:
+    if service.get("one_primary"):
+        return "kept because it has not denied that it is the primary"
+    return f"kept by the floor of {service['floor']}" if "floor" in service else "kept because no server passes"
+
+
+def judge_overall(severities: Collection[str]) -> State:
+    """The verdict on a director, from the severities of its problems alone."""
+    if CRITICAL in severities:
+        return State("Critical", BAD)
+    return State("Needs attention", DOUBT) if severities else State("No problems", GOOD)
+
+
+def judge_instance(instance: Instance) -> State:
+    """The state of a virtual router. Only a healthy replica of a database is a standby."""
+    if instance.get("standby"):
+        return State("FAULT (standby)", QUIET)
+    return State(instance["state"], _VRRP_KINDS.get(instance["state"], DOUBT))
+
+
+def is_lowered(instance: Instance) -> bool:
+    """Whether a virtual router takes part in the election with another priority than its file gives it."""
+    has_reason = bool(instance.get("priority_reasons")) or instance["effective_priority"] != instance["priority"]
+    return has_reason and instance["state"] != "FAULT"
+
+
+def judge_director(status: Status, address: str, director: Readiness) -> tuple[State, str]:
+    """The state of a linked director, and a sentence on whether it could take over. address: empty for this one."""
+    peers = status.get("peers")
+    link = peers["directors"].get(address) if peers else None
+    if link and not link["answers"]:
+        return State("silent", BAD), link["trouble"]
+    if link and link["both_master"]:
+        return State("MASTER", BAD), f"MASTER of {', '.join(link['both_master'])} too"
+    state, obstacle, master_of = director["state"], director["obstacle"], director["master_of"]
+    if not state:
+        return State("responds" if link else "runs", QUIET), ""
+    if obstacle == REPLICA_TEXT:
+        return State("FAULT (standby)", QUIET), "takes over when its database is promoted"
+    kind = (DOUBT if obstacle else GOOD) if director["can_take_over"] else BAD
+    if len(master_of) >= len(read_instances(status)) and master_of:
+        return State("active" if peers and peers["shares"] else state, kind), obstacle
+    if director["can_take_over"]:
+        text = f"can take over, but {obstacle}" if obstacle else "can take over"
+    else:
+        text = f"cannot take over: {obstacle}"
+    return State(state, kind), f"serves {list_names(master_of)}; {text}" if master_of else text
+
+
+def judge_tracked(tracked: Tracked) -> tuple[State, str]:
+    """The state of a tracked object, and its effect on the virtual router."""
+    is_unknown = tracked["state"] in ("not known yet", LEFT_OUT) or tracked.get("unchecked")
+    state = State(tracked["state"], BAD if tracked["failing"] else DOUBT if is_unknown else GOOD)
+    if tracked["fault"]:
+        return state, "FAULT"
+    if tracked["failing"] and tracked.get("yields"):
+        return state, "gives up the VIP"
+    return state, f"priority {tracked['priority_change']:+d}" if tracked["priority_change"] else ""
 
 
 def describe_request(request: Request) -> str:

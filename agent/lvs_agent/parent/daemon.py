@@ -13,6 +13,7 @@ Long because signals, requests and the children's messages meet only here.
 from __future__ import annotations
 
 import functools
+import json
 import logging
 import os
 import signal
@@ -412,7 +413,9 @@ class Parent:
     def answer(self, request: dict[str, object], answer: Answer) -> None:
         """Answer one request on the control socket."""
         command = request["command"]
-        if command == "status":
+        if command == "status" and request.get("traffic") is True:
+            self.status(lambda status: answer({"ok": True, "status": self._add_traffic(status)}))
+        elif command == "status":
             self.status(lambda status: answer(f'{{"ok":true,"status":{status}}}'))
         elif command in ("reload", "restart") and self.stopping:
             # A reload would start the children again, and VRRP would take the VIPs without an IPVS table.
@@ -451,6 +454,12 @@ class Parent:
             is_early = child.kind.advertises and not child.ready
             send = functools.partial(self.relay.hold, name) if is_early else child.send
         self.relay.forward(name, send, kind, words, answer)
+
+    def _add_traffic(self, text: str) -> status_types.Status:
+        """Only on request, because it takes long with thousands of servers."""
+        status: status_types.Status = json.loads(text)
+        self._callbacks.add_traffic(self.config.document, status)
+        return status
 
     def _own_status(self) -> status_types.Own:
         config: status_types.Config = {

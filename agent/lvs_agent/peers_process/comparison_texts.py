@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING
 
 from ..peers import ability
@@ -58,6 +58,18 @@ def describe_unfit(plan: Units, reports: Reports) -> str:
             role = next(role for role in _UNFIT if ability.has_any_role(reports.unit, reports.others[name], role))
             texts.append(f"{name} {_UNFIT[role]}")
     return "; ".join(texts)
+
+
+def describe_weakness(plan: Units, roles: Collection[Role | None], lacking: Collection[str], trouble: str) -> str:
+    """Say what speaks against a director as master; '' if nothing does.
+
+    roles: in each virtual router, None for FAULT. lacking: the services that only others serve. trouble: its own words.
+    """
+    words = {**_UNFIT, Role.DEGRADED: _UNFIT[Role.FAILING]}
+    by_roles = (text for flag, text in words.items() if any(role and role & flag for role in roles))
+    state = "is in FAULT" if None in roles else "" if lacking else next(by_roles, "")
+    services = _format_services(plan, lacking)
+    return "; ".join(filter(None, (trouble or (state and f"it {state}"), services and f"it cannot serve {services}")))
 
 
 def describe_obstacles(plan: Units, reports: Reports, paused: frozenset[str]) -> str:

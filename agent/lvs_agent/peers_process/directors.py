@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import logging
 import math
+import os
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Callable
@@ -106,6 +107,7 @@ class Directors:
         self.drain_polls = DrainPolls(loop, host.streams, send)
         self.standby = PlannedStandby(loop, host.streams, self._find_answering, send)
         self.reach = reach.Reach()
+        self.about = wire.About()
         self.both_master: dict[str, Mapping[str, float]] = {}
         """By director: since when each virtual router is MASTER there and here."""
         self.revision_differs: dict[str, float] = {}
@@ -140,6 +142,7 @@ class Directors:
                 for name, peer in cluster.peers.items()
             }
         cluster.plan = plan
+        self.about = wire.About(os.uname().nodename, self.about.trouble, *plan.page)
         cluster.here = replace(cluster.here, services=plan.services, settled=cluster.here.settled or not plan.checked)
         cluster.peers = {address: cluster.peers.get(address, Peer()) for address, _port in plan.peers}
         self.host.exchange.namespace = plan.namespace
@@ -213,6 +216,7 @@ class Directors:
     def on_standings(self, standings: messages.Standings) -> None:
         """Take the reasons for the priorities of the virtual routers."""
         self._standings = standings.instances
+        self.about = self.about._replace(trouble=standings.trouble[: wire.MAX_TROUBLE])
         self.comparison.on_standings(standings)
 
     def on_settled(self, *, settled: bool) -> None:
@@ -407,6 +411,10 @@ class Directors:
         """Return the latest report of each director that answers."""
         return {name: self._latest[name] for name in self._find_answering()}
 
+    def find_about(self, name: str) -> wire.About:
+        """Return what a director has last told of itself, even if it is silent now."""
+        return self._latest[name].about if name in self._latest else wire.About()
+
     def _find_role(self, instance: str) -> tuple[Role, Rank] | None:
         state = self._states.get(instance)
         if state not in ("MASTER", "BACKUP") or instance not in self._standings:
@@ -438,6 +446,7 @@ class Directors:
             self._sequence,
             self.sharing.vrids,
             self.comparison.report,
+            about=self.about,
         )
         body, masters_body = wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))
         for name, stream in streams.items():

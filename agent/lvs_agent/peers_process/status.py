@@ -8,19 +8,26 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ..peers import returning, two_masters
+from ..peers.ability import WORKING, Ability, Role
 from ..peers.one_way import Direction
 from ..problem import Finding, lower_to_warning, make_finding
+from .comparison_texts import describe_weakness
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Director, Peers
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Director, Peers, Readiness
 
     from .directors import Directors
+    from .wire import About
+
+_UNABLE = Role.IMPAIRED | Role.FAILING
+"""Such a director takes the VIPs if no other is left, but would serve no client."""
 
 
 def report(directors: Directors) -> Peers:
     """The status. `missing_share` is from 0 to 1, None on a serving director."""
     cluster, host = directors.cluster, directors.host
     return {
+        "here": _describe_readiness(directors, "", directors.about, directors.comparison.report),
         "directors": {name: _describe_director(directors, name) for name in cluster.peers},
         "waits_for": list(directors.handover.waits),
         "handing_over_to": list(directors.standby.pending),
@@ -74,6 +81,32 @@ def _list_one_way_links(directors: Directors) -> Iterator[Finding]:
             yield make_finding("link-one-way", name, f"{text}; open TCP port {plan.port} in the firewall here")
 
 
+def _describe_readiness(directors: Directors, name: str, about: About, ability: Ability | None) -> Readiness:
+    """The roles decide, as they do at a failover. The director's own words only tell the cause better."""
+    address = about.page_address or name
+    page = f"http://{f'[{address}]' if ':' in address else address}:{about.page_port}/"
+    row: Readiness = {
+        "host": about.host,
+        "page": page if name and about.page_port else "",
+        "state": "",
+        "master_of": [],
+        "can_take_over": False,
+        "obstacle": "",
+    }
+    if ability is None:
+        return row
+    plan = directors.cluster.plan.compared
+    roles = {instance: ability.roles.get(router) for router, instance in plan.routers.items()}
+    everybody = (directors.comparison.report, *(report.ability for report in directors.find_reports().values()))
+    working = {service for one in everybody if one for service, health in one.services.items() if health in WORKING}
+    lacking = ability.failed & working
+    row["master_of"] = [instance for instance, role in roles.items() if role is not None and Role.SERVING in role]
+    row["state"] = "MASTER" if row["master_of"] else "BACKUP" if ability.roles else "FAULT"
+    row["can_take_over"] = not lacking and all(role is not None and not role & _UNABLE for role in roles.values())
+    row["obstacle"] = describe_weakness(plan, roles.values(), lacking, about.trouble)
+    return row
+
+
 def _describe_director(directors: Directors, name: str) -> Director:
     peer, transfer, now = (
         directors.cluster.peers[name],
@@ -81,7 +114,9 @@ def _describe_director(directors: Directors, name: str) -> Director:
         directors.loop.now(),
     )
     answers = returning.is_alive(peer, now)
+    report = directors.find_reports().get(name)
     return {
+        **_describe_readiness(directors, name, directors.find_about(name), report.ability if report else None),
         "answers": answers,
         "trouble": "" if answers else directors.host.streams.explain_silence(name),
         "master": peer.state.master,

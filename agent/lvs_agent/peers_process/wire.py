@@ -14,7 +14,7 @@ import functools
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Callable, Union
+from typing import TYPE_CHECKING, Callable, NamedTuple, Union
 
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
@@ -33,6 +33,20 @@ if TYPE_CHECKING:
     from ..ipvs.transfer import Key
 
 MAX_DIRECTORS = 64
+MAX_TROUBLE = 400
+"""The most characters of `About.trouble`."""
+
+
+class About(NamedTuple):
+    """What a director tells only for the status of the others. An agent of 1.4 sends none, and ignores it."""
+
+    host: str = ""
+    trouble: str = ""
+    """As in messages.Standings."""
+    page_address: str = ""
+    """Empty if its status page is on all addresses."""
+    page_port: int = 0
+    """0 without a page that others can reach."""
 
 
 @dataclass(frozen=True)
@@ -51,6 +65,7 @@ class Report:
     vrids: Mapping[str, int] | None = None
     ability: Ability | None = None
     grants: Mapping[str, Terms] = field(default_factory=dict)
+    about: About = field(default_factory=About)
 
 
 @dataclass(frozen=True)
@@ -285,6 +300,7 @@ _SCHEMA = vol.Schema(
         "sequence": _COUNT,
         "vrids": {str: _integer(0, 255)},
         "ability": _ABILITY,
+        "about": {"host": str, "trouble": str, "page_address": vol.Match(r"[0-9a-fA-F.:]*\Z"), "page_port": _PORT},
         "prove": _TRIAL,
         "proof": _TRIAL,
         "masters": [str],
@@ -332,10 +348,10 @@ def decode(body: bytes) -> Message | None:
     if "said" in fields:
         shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
         name, process = fields.get("name", ""), fields.get("process", "")
-        state, sequence = PeerState(**fields["said"]), fields.get("sequence", 0)
+        state, sequence, about = PeerState(**fields["said"]), fields.get("sequence", 0), fields.get("about", {})
         grants = _decode_grants(fields.get("ability", {}).pop("grants", ""))
         ability = _decode_ability(**fields["ability"]) if "ability" in fields else None
-        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability, grants)
+        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability, grants, About(**about))
     elif "prove" in fields or "proof" in fields:
         kind, trial = (AskProof, fields["prove"]) if "prove" in fields else (Proof, fields["proof"])
         message = kind(trial["unit"], trial["number"], frozenset(trial["services"]))
@@ -439,7 +455,7 @@ def encode(message: Message) -> bytes:
             for address, share in message.shares.items()
         }
         fields = {"said": vars(message.state), "name": message.name, "shares": shares}
-        fields = {**fields, "process": message.process, "sequence": message.sequence}
+        fields = {**fields, "process": message.process, "sequence": message.sequence, "about": message.about._asdict()}
         if message.vrids is not None:
             fields = {**fields, "vrids": message.vrids}
         if message.ability is not None:

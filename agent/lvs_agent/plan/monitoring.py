@@ -69,6 +69,13 @@ class HttpSettings(NamedTuple):
     allowed: tuple[IPv4Network | IPv6Network, ...] = ()
     has_page: bool = True
 
+    def find_page(self) -> tuple[str, int]:
+        """Return where other hosts find the status page. The address is empty for any, the port 0 without a page."""
+        if self.place is None or not self.has_page:
+            return "", 0
+        address = ip_interface(self.place[0].partition("%")[0]).ip
+        return ("", 0) if address.is_loopback else ("" if address.is_unspecified else str(address), self.place[1])
+
 
 def http_settings(document: model.Document) -> HttpSettings:
     """The settings of the HTTP listener."""

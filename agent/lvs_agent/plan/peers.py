@@ -17,6 +17,7 @@ from ..ipvs.table import Forward
 from ..network import PEER_PORT
 from ..peers.takeover_filter import TakeoverFilter
 from . import checks as plan_checks
+from .monitoring import http_settings
 from .units import Units, identify_router, plan_units
 
 if TYPE_CHECKING:
@@ -65,6 +66,8 @@ class Plan:
     """Whether adverts go by unicast. The network may then drop the multicast of the sync daemon."""
     relayed: Mapping[str, str] = field(default_factory=dict)
     """Those of `routers` whose adverts may take the link."""
+    page: tuple[str, int] = ("", 0)
+    """As HttpSettings.find_page."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -117,6 +120,7 @@ def plan(document: model.Document) -> Plan:
         floating=_find_floating(document, services),
         is_unicast=any(one.unicast_peer for one in document.vrrp_instances),
         relayed=_plan_relayed(document, has_nat=bool(quiet.servers)),
+        page=http_settings(document).find_page(),
     )
 
 

@@ -4,26 +4,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import URL_QUERY
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import REPLICA_TEXT
 
 from ..ipc import messages
 from ..vrrp import track
-from ..vrrp.reasons import RULES
+from ..vrrp.reasons import RULES, Condition, Reason
 from ..vrrp.router import State
 from . import interface
 
 if TYPE_CHECKING:
     from .arbiter import Arbiter
     from .instance import VirtualRouter
+    from .primary_role import PrimaryRole
     from .tracking import Tracking
 
 _NAMED_OBJECTS = 3
 
 
-def list_standings(routers: Mapping[str, VirtualRouter], arbiter: Arbiter, tracking: Tracking) -> messages.Standings:
+def list_standings(
+    routers: Mapping[str, VirtualRouter], arbiter: Arbiter, tracking: Tracking, primary_role: PrimaryRole
+) -> messages.Standings:
     """Return the standings of all instances."""
-    standings, verdicts = {}, tracking.verdicts
+    standings, verdicts, standbys = {}, tracking.verdicts, tracking.list_standbys()
+    troubles: list[str] = []
     failing = {("check", name) for name in tracking.failing_open}
     for name, instance in routers.items():
         for each in instance.plan.tracked:
@@ -36,7 +43,28 @@ def list_standings(routers: Mapping[str, VirtualRouter], arbiter: Arbiter, track
         standings[name] = messages.Standing(
             reasons, arbiter.find_base_priority(name), penalty, bool(instance.kernel.refused), gives_errors
         )
-    return messages.Standings(standings, frozenset(failing))
+        troubles += _list_troubles(
+            instance, arbiter, primary_role, standbys.union(primary_role.list_withheld(instance))
+        )
+    return messages.Standings(standings, frozenset(failing), "; ".join([*dict.fromkeys(troubles)][:_NAMED_OBJECTS]))
+
+
+def _list_troubles(
+    instance: VirtualRouter, arbiter: Arbiter, primary_role: PrimaryRole, standbys: set[tuple[str, str]]
+) -> Iterator[str]:
+    """List what speaks against this director as master. The link is not encrypted, so no URL keeps its query."""
+    named = set()
+    for each in instance.plan.tracked:
+        tracked = primary_role.describe(instance, each)
+        if tracked["failing"]:
+            named.add(f"{each.kind} {each.name}")
+            result = f" ({URL_QUERY.sub('', tracked['last'])})" if tracked["last"] else ""
+            yield REPLICA_TEXT if (each.kind, each.name) in standbys else f"{each.kind} {each.name} fails{result}"
+    yield from (str(cause) for cause in instance.causes if str(cause) not in named)
+    for reason, text in arbiter.list_reasons(instance.plan.name).items():
+        is_told = reason is Reason.TRACKED_FAILS and named
+        if RULES[reason].condition not in (Condition.NONE, Condition.TAKEOVER) and not is_told:
+            yield text
 
 
 def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Verdicts) -> str:

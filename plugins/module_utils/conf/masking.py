@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from .kinds.fields import Keyword
 
 MASK = "********"
+URL_QUERY = re.compile(r"\?\S*[^\s:]")
+"""In the result of a check, the query of its URL, which may hold a token."""
 _USED = 8  # only so many characters of auth_pass are used, and messages quote only these
 _MIN_SECRET_LENGTH = 4  # a shorter secret is only masked in quotes, because it is a part of many other words
 _FIRST = re.compile(r"(?:^|[{}|])[ \t]*(?:@\S+[ \t]+)?([A-Za-z_][\w-]*)", re.MULTILINE)

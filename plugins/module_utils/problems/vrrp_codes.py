@@ -57,9 +57,10 @@ CODES = (
     Code(
         "no-backup",
         WARNING,
-        Source.PLAY,
-        "A director cannot take over: it is in FAULT or runs no engine.",
-        "`lvs-agent status` or the engine's journal there has the details",
+        Source.AGENT | Source.PLAY,
+        "A director cannot take over: it is in FAULT, a tracked check fails there, or it runs no engine.",
+        "repair it on that host; `lvs-agent status` there has the details",
+        not_in_verdict="it asks each director itself",
     ),
     Code(
         "tracker-down",

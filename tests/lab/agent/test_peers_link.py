@@ -19,7 +19,6 @@ import pytest
 from netns import Host, bridge, plug, wait
 from speaker import ENVIRONMENT
 
-from lvs_agent.cli import status_text
 from lvs_agent.control import unix
 from lvs_agent.peers.session import NAME, NUMBER, Session, opening
 from lvs_agent.plan.peers import PORT
@@ -45,6 +44,10 @@ vrrp_instance VI_1 {{
     }}
 }}
 """
+
+
+def list_texts(status):
+    return [row["text"] for row in status["problems"]]
 
 
 class Director(Host):
@@ -162,7 +165,7 @@ def test_the_director_that_reaches_the_gateway_serves(pair, gateway):
     d1.up(peer="10.0.0.2", priority=150, more=node)
     assert wait(lambda: "nodes: yields" in d1.log() and not d1.status()["vrrp"]["returning"], 40, 0.2) is not None
     assert "-> MASTER" not in d1.log()
-    assert any("reaches 0 of 1 ping nodes" in line for line in status_text.list_problems(d1.status()))
+    assert any("reaches 0 of 1 ping nodes" in line for line in list_texts(d1.status()))
     drop(gateway, "")
     assert wait(lambda: d1.has(VIP) and not d2.has(VIP), 40, 0.2) is not None
     drop(gateway, "ip saddr 10.0.0.1")
@@ -187,7 +190,7 @@ def test_clients_return_to_a_master_that_never_heard_the_second_one(pair, gatewa
         drop(each, "ip protocol vrrp")
     assert wait(lambda: reaches(d2), 30, 0.2) is not None
     problem = "the director 10.7.0.2 is MASTER of VI_1 too"
-    assert wait(lambda: problem in " ".join(status_text.list_problems(d1.status())), 20, 0.2) is not None
+    assert wait(lambda: problem in " ".join(list_texts(d1.status())), 20, 0.2) is not None
     drop(d2, "")
     assert wait(lambda: reaches(d1) and not d2.has(VIP), 20, 0.2) is not None
 

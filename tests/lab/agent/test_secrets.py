@@ -82,7 +82,7 @@ COMMANDS = (
     ("check", "--format", "json", "{conf}"),
     ("dump", "--mask", "{conf}"),
     ("dump", "--mask", "--format", "conf", "{conf}"),
-    ("status",),
+    ("status", "--verbose"),
     ("status", "--json"),
     ("reload",),
     ("drain",),

@@ -104,7 +104,7 @@ def ask_everything(director) -> None:
     status = json.loads(text)
     assert code == 0
     assert not {row["code"] for row in status["problems"]} & {"status-incomplete", "process-died"}
-    code, screen = call(director, "status")
+    code, screen = call(director, "status", "--verbose")
     assert code == 0
     vrrp, checker = status.get("vrrp") or {}, status.get("checker") or {}
     names = [*vrrp.get("instances", ()), *vrrp.get("groups", ()), *(one["name"] for one in checker.get("services", ()))]

@@ -220,7 +220,7 @@ def test_missing_rules_are_reported(site):
     assert (ask(site, f"http://{WEB[4]}/"), ask_ftp(site)) == (set(), set())
     verdict = site.user.type(SITE.replace("site", "verify"), check=False)
     doctor = site.cluster.ssh("d1", "lvs-agent doctor", check=False)
-    status = site.cluster.ssh("d1", "lvs-agent status", check=False).stdout
+    status = " ".join(site.cluster.ssh("d1", "lvs-agent status", check=False).stdout.split())
     site.cluster.ssh("d1", f"systemctl start {service}")
     assert ("DOES NOT SERVE" in verdict, doctor.returncode) == (True, 2), verdict
     assert ("no rule in lvs_snat" in status, "no rule sets the mark" in status) == (True, True), status

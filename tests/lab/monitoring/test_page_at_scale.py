@@ -131,7 +131,7 @@ def test_a_browser_finds_one_server() -> None:
     try:
         browser.resize(1200, 1400)
         browser.call("Page.navigate", url=f"http://{D1}:9650/")
-        becomes(lambda: "5,000 of 10,000 servers up" in browser.read("#verdict"), True, 30)
+        becomes(lambda: "5,000 of 10,000 servers get clients" in browser.read("#verdict"), True, 30)
         loaded = "performance.getEntriesByType('navigation')[0].loadEventEnd"
         assert wait(lambda: browser.evaluate(loaded), 30) is not None
         browser.photograph(Path(os.environ["OUT"]) / "large.png")

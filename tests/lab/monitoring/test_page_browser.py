@@ -26,7 +26,7 @@ from browser import Browser
 from netns import Host, KeepOpen, Poller, becomes, bridge, plug, wait
 from page_director import PageDirector, fetch, fetch_status
 
-pytestmark = pytest.mark.uml(limit=400, mem="1500M")
+pytestmark = pytest.mark.uml(limit=600, mem="1500M")
 D1, D2, VIP, OPERATOR = "192.0.2.1", "192.0.2.2", "192.0.2.80", "192.0.2.9"
 SERVERS = ("192.0.2.11", "192.0.2.12", "192.0.2.13")
 SECRETS = ("vrrpPw77", "peerKey" + "k3" * 14, "ftpSecret99", "urlToken55", "scriptArg44")
@@ -105,11 +105,6 @@ def lab() -> Iterator[SimpleNamespace]:
         host.close()
 
 
-def shows(browser: Browser, selector: str, *texts: str) -> None:
-    elapsed = wait(lambda: all(text in browser.read(selector) for text in texts), 30, 1)
-    assert elapsed is not None, browser.read("body")
-
-
 def photograph(browser: Browser, name: str) -> None:
     """At both widths, at which nothing may be cut off."""
     for width in (400, 1200):
@@ -133,21 +128,21 @@ def stopped(pid: int) -> Iterator[None]:
 def test_a_server_fails_under_traffic(lab) -> None:
     browser = lab.browser
     browser.call("Page.navigate", url=f"http://{D1}:9650/")
-    shows(browser, "#verdict", "No problems", "MASTER of WEB", "3 of 3 servers up")
-    shows(browser, "#directors", "answers", D2)
-    shows(browser, "#vrrp", "uplink")
+    browser.await_texts("#verdict", "No problems", "MASTER of WEB", "3 of 3 servers get clients")
+    browser.await_texts("#directors", "d1 this host", f"BACKUP d2 {D2} can take over")
+    browser.await_texts("#vrrp", "uplink")
     clients = [*(KeepOpen(lab.client, VIP, every=2) for _one in range(8)), Poller(lab.client, VIP, every=0.1)]
     assert wait(lambda: sum(map(int, browser.read("td[data-label=Active]").split())) >= 8, 20, 1) is not None
     assert wait(lambda: "0" not in browser.read("td[data-label='Conn/s']").split(), 20, 1) is not None
     photograph(browser, "healthy")
     lab.real.batch(f"addr del {SERVERS[1]}/24 dev eth0")
-    shows(browser, "#verdict", "r2 is down")
+    browser.await_texts("#verdict", "r2 is down")
     lab.real.batch(f"addr add {SERVERS[1]}/24 dev eth0")
-    shows(browser, "#services", "DR wrr", "3 of 3 up", "2 transitions", "last failure")
+    browser.await_texts("#services", "DR wrr", "3 of 3 servers get clients", "2 transitions", "last failure")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
-    shows(browser, "#verdict", "Needs attention", "r2 is down", "2 of 3 servers up")
-    shows(browser, ".servers tr:first-child", "down for", "r3", SERVERS[2], "refused")
-    shows(browser, "#events", f"www/r3: [{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
+    browser.await_texts("#verdict", "Needs attention", "r2 is down", "2 of 3 servers get clients")
+    browser.await_texts(".servers tr:first-child", "down for", "r3", SERVERS[2], "refused")
+    browser.await_texts("#events", f"www/r3: [{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
     photograph(browser, "failing")
     for each in clients:
         each.stop()
@@ -167,27 +162,27 @@ def test_the_keyboard_filters_and_keeps_its_place(lab) -> None:
     assert browser.evaluate("document.activeElement.textContent") == f"www [{VIP}]:tcp:80"
     browser.evaluate("document.getElementById('pause').focus()")
     browser.press("Enter", 13, "\r")
-    shows(browser, "#stale", "Paused")
+    browser.await_texts("#stale", "Paused")
     browser.press("Enter", 13, "\r")
-    shows(browser, "#verdict", "Needs attention")
+    browser.await_texts("#verdict", "Needs attention")
     lab.webs[SERVERS[2]] = lab.real.web(SERVERS[2])
 
 
 def test_a_failover(lab) -> None:
     browser = lab.browser
     browser.call("Page.navigate", url=f"http://{D2}:9650/")
-    shows(browser, "#vrrp", "BACKUP", f"the master is {D1}")
+    browser.await_texts("#vrrp", "BACKUP", f"the master is {D1}")
     assert [fetch(each, "/master/WEB") for each in (D1, D2)] == [(200, "MASTER\n"), (503, "BACKUP\n")]
     lab.d1.batch("link set uplink down")
-    shows(browser, "#verdict", "MASTER of WEB")
-    shows(browser, "#events", "(WEB) BACKUP -> MASTER")
+    browser.await_texts("#verdict", "MASTER of WEB")
+    browser.await_texts("#events", "(WEB) BACKUP -> MASTER")
     assert [fetch(each, "/master/WEB") for each in (D1, D2)] == [(503, "FAULT\n"), (200, "MASTER\n")]
     photograph(browser, "took-over")
     browser.call("Page.navigate", url=f"http://{D1}:9650/")
-    shows(browser, "#verdict", "Critical", "WEB is in FAULT: interface uplink")
+    browser.await_texts("#verdict", "Critical", "WEB is in FAULT: interface uplink")
     photograph(browser, "fault")
     lab.d1.batch("link set uplink up")
-    shows(browser, "#verdict", "No problems", "MASTER of WEB")
+    browser.await_texts("#verdict", "No problems", "MASTER of WEB")
     assert browser.complaints == []
 
 
@@ -201,11 +196,11 @@ real_server {SERVERS[2]} 80 {{\n{check}\n}}
     write_file(lab.d1, D2, 200, more)
     lab.d1.run(*lab.d1.agent("reload"))
     lab.d1.run(*lab.d1.agent("weight", "r1", "7"))
-    shows(browser, "#services", "up, waits up for", "]:tcp:80 backup server", "at run time; the file has 2 7 ")
+    browser.await_texts("#services", "up, waits up for", "]:tcp:80 backup server", "at run time; the file has 2 7 ")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
-    shows(browser, "#verdict", "Needs attention", "the backup servers serve")
-    shows(browser, "#services", f"[{SERVERS[1]}]:tcp:80 backup server 1 ")
-    shows(browser, "#events", "take over")
+    browser.await_texts("#verdict", "Needs attention", "the backup servers serve")
+    browser.await_texts("#services", f"[{SERVERS[1]}]:tcp:80 backup server 1 ")
+    browser.await_texts("#events", "take over")
     photograph(browser, "backup")
     lab.webs[SERVERS[2]] = lab.real.web(SERVERS[2])
     lab.d1.run(*lab.d1.agent("weight", SERVERS[0], "--reset"))
@@ -225,7 +220,7 @@ def test_history_and_drains_survive_a_rename_a_restart_and_a_dead_checker(lab) -
 
     write_file(director, D2, 200)
     director.run(*director.agent("reload"))
-    shows(lab.browser, "#services", "3 of 3 up")
+    lab.browser.await_texts("#services", "3 of 3 servers get clients")
     lab.browser.call("Page.navigate", url="about:blank")  # the page would log each request that the restart refuses
     director.run(*director.agent("drain", "r2"))
     before = read_status()["checker"]
@@ -243,6 +238,80 @@ def test_history_and_drains_survive_a_rename_a_restart_and_a_dead_checker(lab) -
     director.run(*director.agent("undrain", "www/web2"))
     assert read_server() == ["web2", 2, None, 1]
     assert f"web2: {SERVERS[1]}: serves again" in director.log()
+
+
+def write_more_services(director: PageDirector, path: str = "/health") -> None:
+    """`shop` fails open. `download` has web1 to web12, without checks."""
+    check = f"HTTP_GET {{\nurl {{\npath {path}\n}}\nconnect_timeout 10\n}}"
+    checked = "".join(f"real_server {each} 80 {{\nsnmp_name s{each[-1]}\n{check}\n}}\n" for each in SERVERS[:2])
+    many = "".join(f"real_server 10.1.0.{number} 80 {{\nsnmp_name web{number}\n}}\n" for number in range(1, 13))
+    settings = "protocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\ndelay_before_retry 1"
+    more = f"""virtual_server 192.0.2.81 80 {{\nsnmp_name download\n{settings}\n{many}}}
+virtual_server 192.0.2.82 80 {{\nsnmp_name shop\n{settings}\n@lvs_agent fail_open\n{checked}}}
+"""
+    write_file(director, D2, 200, more)
+    director.run(*director.agent("reload"))
+
+
+def test_the_filter_prefers_a_whole_name(lab) -> None:
+    write_more_services(lab.d1)
+    for query, names in (("web1", "web1 [10.1.0.1]:tcp:80"), ("10.1.0.1", "web1 [10.1.0.1]:tcp:80"), ("down", "")):
+        lab.browser.call("Page.navigate", url=f"http://{D1}:9650/?q={query}")
+        lab.browser.await_texts("#verdict", "in 3 services")
+        becomes(lambda: lab.browser.read(".servers td.name"), names, 20)
+
+
+def test_a_drained_server_does_not_count(lab) -> None:
+    lab.browser.call("Page.navigate", url=f"http://{D1}:9650/")
+    lab.d1.run(*lab.d1.agent("drain", "web7"))
+    lab.browser.await_texts("#verdict", "16 of 17 servers get clients")
+    lab.browser.await_texts("#services", "11 of 12 servers get clients")
+    lab.d1.run(*lab.d1.agent("undrain", "web7"))
+    lab.browser.await_texts("#verdict", "17 of 17 servers get clients")
+
+
+def test_the_focus_stays_when_another_service_fails_open(lab) -> None:
+    browser = lab.browser
+    browser.evaluate("document.querySelector('article h3 a').focus()")
+    assert browser.evaluate("document.activeElement.textContent").startswith("download")
+    write_more_services(lab.d1, "/none")
+    browser.await_texts("article:first-of-type", "shop", "2 of 2 servers get clients, 2 of them down", "down, kept")
+    assert browser.evaluate("document.activeElement.textContent").startswith("download")
+    browser.await_texts("#events", "is down, and kept in service")
+    assert not re.search(r"shop/s\d: \S+ of \S+ is up", browser.read("#events"))
+
+
+def test_on_a_phone_a_problem_has_its_cause_and_leads_to_its_row(lab) -> None:
+    browser = lab.browser
+    browser.call("Page.navigate", url=f"http://{D1}:9650/?q=web1")
+    browser.await_texts("#verdict a", "shop", "/none: HTTP status code 404, expected 200-299")
+    browser.resize(400, 700)
+    browser.evaluate("[...document.querySelectorAll('#verdict a')].find(a => a.text.includes('shop')).click()")
+    browser.await_texts(":target h3", "shop")
+    assert 0 <= browser.evaluate("document.querySelector(':target').getBoundingClientRect().top") < 700
+    photograph(browser, "fails-open")
+
+
+def test_a_last_failure_outlasts_a_reload(lab) -> None:
+    write_more_services(lab.d1)
+    lab.browser.await_texts("#services", "shop [192.0.2.82]:tcp:80 \u2714")
+    reloads = fetch_status(D1)["config"]["reloads"]["accepted"]
+    lab.d1.run(*lab.d1.agent("reload"))
+    becomes(lambda: fetch_status(D1)["config"]["reloads"]["accepted"], reloads + 1, 20)
+    lab.browser.call("Page.navigate", url=f"http://{D1}:9650/?q=s1")
+    lab.browser.await_texts(".servers td.text", "ago: HTTP_GET /none: HTTP status code 404")
+    write_file(lab.d1, D2, 200)
+    lab.d1.run(*lab.d1.agent("reload"))
+
+
+def test_servers_without_the_vip_leave_an_event(lab) -> None:
+    lab.browser.call("Page.navigate", url=f"http://{D1}:9650/")
+    lab.real.batch(f"addr del {VIP}/32 dev lo")
+    try:
+        assert wait(lambda: "is not served" in lab.browser.read("#events"), 60, 2) is not None
+    finally:
+        lab.real.batch(f"addr add {VIP}/32 dev lo")
+    lab.browser.await_texts("#events", "is served again")
 
 
 def test_who_may_ask(lab) -> None:
@@ -269,11 +338,11 @@ MISC_CHECK {{\nmisc_path "/bin/false {SECRETS[4]}"\n}}
 """
     write_file(lab.d1, D2, 200, more, f'track_script {{\n"{NAME}"\n}}')
     lab.d1.run(*lab.d1.agent("reload"))
-    shows(browser, "#services", f"530 {HOSTILE}\\x1b[2J PASS ********", "/?********: HTTP status code 200")
-    shows(browser, "#verdict", NAME, "exit status 1", "every server is down")
+    browser.await_texts("#services", f"530 {HOSTILE}\\x1b[2J PASS ********", "/?********: HTTP status code 200")
+    browser.await_texts("#verdict", NAME, "exit status 1", "every server is down")
     write_file(lab.d1, D2, 200, f"@lvs_agent {SECRETS[4]}\n")
     lab.d1.run(*lab.d1.agent("reload"), check=False)
-    shows(browser, "#verdict", "the last reload was refused")
+    browser.await_texts("#verdict", "the last reload was refused")
     photograph(browser, "hostile")
     for_root = lab.d1.run(*lab.d1.agent("status", "--json"), check=False)
     assert all(secret in for_root for secret in SECRETS[3:]), "the listener has something to leave out"
@@ -285,7 +354,7 @@ MISC_CHECK {{\nmisc_path "/bin/false {SECRETS[4]}"\n}}
     assert browser.complaints == []
     write_file(lab.d1, D2, 200)
     lab.d1.run(*lab.d1.agent("reload"))
-    shows(browser, "#verdict", "No problems")
+    browser.await_texts("#verdict", "No problems")
 
 
 def test_stuck_processes_are_not_green(lab) -> None:
@@ -295,17 +364,17 @@ def test_stuck_processes_are_not_green(lab) -> None:
     becomes(lambda: fetch(D1, "/master/WEB").status, 200, 20)
     with stopped(processes["checker"]["pid"]):
         assert fetch(D1, "/master/WEB").status == 200
-        shows(lab.browser, "#verdict", "the checker child")
+        lab.browser.await_texts("#verdict", "the checker child")
     assert lab.browser.complaints == []
 
 
 def test_a_page_without_its_agent_is_not_green(lab) -> None:
     browser = lab.browser
     with stopped(lab.d1.program.pid):
-        shows(browser, "#stale", "The present state is unknown")
-    shows(browser, "#verdict", "of WEB")
+        browser.await_texts("#stale", "The present state is unknown")
+    browser.await_texts("#verdict", "of WEB")
     lab.d1.kill()
-    shows(browser, "#stale", "The agent does not respond")
+    browser.await_texts("#stale", "The agent does not respond")
     assert browser.read("#verdict") == ""
     assert browser.evaluate("document.title") == "? d1: The agent does not respond"
     colours = "[...document.querySelectorAll('.badge.good, .badge.quiet')].map(each => getComputedStyle(each).color)"
@@ -313,4 +382,4 @@ def test_a_page_without_its_agent_is_not_green(lab) -> None:
     photograph(browser, "gone")
     assert [each for each in browser.complaints if '"source": "network"' not in each] == []
     lab.d1.up()
-    shows(browser, "#verdict", "of WEB")
+    browser.await_texts("#verdict", "of WEB")

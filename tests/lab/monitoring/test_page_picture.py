@@ -81,7 +81,7 @@ def test_the_failed_server_is_named(hosts) -> None:
     webs = {name: hosts[name].web() for name in GROUPS["real_servers"]}
     for name, state in (("d1", "MASTER"), ("d2", "BACKUP")):
         start_director(hosts[name])
-        wait_for_page(name, "2 of 2 servers up", f"{state} of")
+        wait_for_page(name, "2 of 2 servers get clients", f"{state} of")
     clients = [*(KeepOpen(hosts["client"], VIP, every=2) for _one in range(8)), Poller(hosts["client"], VIP, every=0.1)]
     wait_for_page("d1", "No problems", r"[1-9]\d* conn/s")
     hosts["r2"].stop(webs["r2"], signal.SIGKILL)

@@ -194,7 +194,9 @@ class Reader:
         return running.result()
 
     def await_failback(self):
-        becomes(lambda: "is MASTER" in self.cluster.ssh("d1", "lvs-agent status", check=False).stdout, True, SETTLED)
+        becomes(
+            lambda: "  MASTER  for" in self.cluster.ssh("d1", "lvs-agent status", check=False).stdout, True, SETTLED
+        )
 
 
 @pytest.fixture(scope="module")

@@ -74,7 +74,7 @@ def test_the_move_loses_no_request(user):
     assert figures["failed"] == {}
     assert "warning[" not in output
     assert masters(user.cluster) == ["d1"]
-    assert "vrid 51" in user.cluster.ssh("d1", "lvs-agent status").stdout
+    assert "vrid 51" in user.cluster.ssh("d1", "lvs-agent status -v").stdout
 
 
 def test_the_written_long_form_changes_nothing(user):

@@ -12,7 +12,10 @@ import signal
 import subprocess
 from typing import TYPE_CHECKING, Any
 
+from netns import wait
+
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
 OPTIONS = (
@@ -34,10 +37,11 @@ ANSWER_TIMEOUT = 180
 
 
 class Browser:
-    """Runs in the caller's network namespace. `complaints` has the console's messages, exceptions and dialogs."""
+    """`complaints` has the console's messages, exceptions and dialogs."""
 
-    def __init__(self, folder: Path) -> None:
-        command = ("sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", "nice", "chromium", *OPTIONS)
+    def __init__(self, folder: Path, inside: Sequence[str] = ()) -> None:
+        """inside: the start of a command that enters another network namespace than the caller's."""
+        command = (*inside, "sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", "nice", "chromium", *OPTIONS)
         with open(folder / "browser.log", "wb") as log:
             self._program = subprocess.Popen(
                 (*command, f"--user-data-dir={folder}/profile", "about:blank"),
@@ -84,6 +88,10 @@ class Browser:
         """The text of the visible elements that match, with single blanks."""
         elements = f"[...document.querySelectorAll({json.dumps(selector)})].filter(each => each.checkVisibility())"
         return " ".join(self.evaluate(f"{elements}.map(each => each.innerText).join(' ')").split())
+
+    def await_texts(self, selector: str, *texts: str) -> None:
+        """Wait until the elements that match show all these texts."""
+        assert wait(lambda: all(text in self.read(selector) for text in texts), 30, 1) is not None, self.read("body")
 
     def resize(self, width: int, height: int = 800) -> None:
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)

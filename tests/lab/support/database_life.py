@@ -117,7 +117,7 @@ def assert_no_password(agents: list[Director]) -> None:
     for agent in agents:
         output = agent.log() + json.dumps(agent.status())
         socket, conf = ("--socket", f"{agent.folder}/control.sock"), f"{agent.folder}/conf"
-        for words in (("status", *socket), ("doctor", *socket, conf), ("check", conf), ("dump", "--mask", conf)):
+        for words in (("status", "-v", *socket), ("doctor", *socket, conf), ("check", conf), ("dump", "--mask", conf)):
             printed = agent.run(*AGENT, *words, check=False)
             assert "usage:" not in printed
             output += printed

@@ -146,4 +146,4 @@ def test_directors_that_have_lost_their_file_get_it_back_from_a_revert(site):
     assert not play.good, play.output
     site.wait_for_holder("d1")
     assert site.read(path) == before, play.output
-    assert all("vrid 52" in text and "FAULT" not in text for text in site.run("lvs-agent status")), site.journals()
+    assert all("vrid 52" in text and "FAULT" not in text for text in site.run("lvs-agent status -v")), site.journals()

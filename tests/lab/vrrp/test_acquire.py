@@ -132,7 +132,7 @@ def test_a_master_without_permission_reports_it_and_yields(provider):
     provider.denied.add("d1")
     provider.start(d1, acquire_attempts=2)
     assert wait(lambda: list_problems(d1) == [("acquire-failed", "critical")], 10) is not None
-    text = d1.run(*d1.agent("status"), check=False)
+    text = " ".join(d1.run(*d1.agent("status"), check=False).split())
     assert "acquire exited with status 22, verify exited with status 2" in d1.problems()
     assert ("error: 403" in text, "GEHEIM77" in text) == (True, True)
     assert "GEHEIM77" not in d1.log() + d1.problems()

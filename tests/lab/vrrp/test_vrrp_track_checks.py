@@ -73,7 +73,7 @@ def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
 
     pair.play(config(f"weight -20\n{HTTP}"))
     assert wait(lambda: pair.status()["instances"]["VI_1"]["state"] == "BACKUP", 10) is not None
-    text = pair.ours.run(*pair.agent, "status", *pair.socket, check=False)
+    text = " ".join(pair.ours.run(*pair.agent, "status", *pair.socket, check=False).split())
     assert f"VI_1 tracks check web, which is down ({failure}): it is BACKUP with priority 90" in text
     serve(pair)
     pair.moved(pair.ours)
@@ -199,7 +199,7 @@ def test_a_missing_script_is_listed_and_after_a_reload_its_output(pair):
     pair.play(text)
     assert wait(lambda: tracked(pair)["output"] == "all is well", 10) is not None
     assert status(pair)["problems"] == []
-    assert "exit status 0: all is well" in pair.ours.run(*pair.agent, "status", *pair.socket)
+    assert "exit status 0: all is well" in pair.ours.run(*pair.agent, "status", "-v", *pair.socket)
 
 
 def test_a_check_that_cannot_be_made_is_a_problem_and_moves_no_vip(pair):

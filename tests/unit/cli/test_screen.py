@@ -8,8 +8,12 @@ import copy
 import re
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
-from lvs_agent.cli.status_text import duration, list_problems, render, render_frame
+from lvs_agent.cli.status_text import WIDTH, render, render_frame
+from lvs_agent.monitoring import problems
+from lvs_agent.monitoring.status_words import duration
 
 SERVER = {
     "name": "[192.168.140.137]:tcp:80",
@@ -17,6 +21,7 @@ SERVER = {
     "configured_weight": 1,
     "weight": 1,
     "reasons": [],
+    "traffic": {"active": 12, "inactive": 30},
     "checks": [{"check": "TCP_CHECK", "ok": True, "text": "connected", "age": 2.5}],
 }
 DOWN = {**SERVER, "alive": False, "weight": None, "reasons": ["down"]}
@@ -37,6 +42,7 @@ STATUS = {
                 "virtual_ipaddress": ["192.168.140.140"],
                 "master": "192.168.140.141",
                 "faults": [],
+                "why": "no director preempts it",
             }
         }
     },
@@ -55,15 +61,19 @@ STATUS = {
 }
 
 SCREEN = """\
-lvs-agent 0.1.0  pid 12  /etc/k.conf  abababababab
+No problems  (lvs-agent 0.1.0)
 
 VRRP
-  VI_1  MASTER  for 1 min 15 s  eth0 vrid 51 priority 101  192.168.140.140
+  VI_1  MASTER  for 1 min 15 s  192.168.140.140
 
-[192.168.140.140]:tcp:80  2 of 2 up
-  [192.168.140.137]:tcp:80  up     weight 1  TCP_CHECK connected, 2 s ago
-  [192.168.140.139]:tcp:80  up     weight 1  no check
-  [127.0.0.1]:tcp:80        waits            sorry server"""
+[192.168.140.140]:tcp:80  2 of 2 servers get clients
+  [192.168.140.137]:tcp:80  up         12 connections
+  [192.168.140.139]:tcp:80  unchecked  12 connections
+  [127.0.0.1]:tcp:80        waits                      sorry server"""
+
+
+def list_problems(status):
+    return [problem.text for problem in problems.read(status)]
 
 
 def test_a_healthy_director() -> None:
@@ -77,20 +87,25 @@ def test_colour_adds_nothing_but_colour() -> None:
 
 ASKED = """\
 VRRP
-  VI_1  MASTER  for 1 min 15 s  eth0 vrid 51 priority 254 (of 101)  192.168.140.140  takeover as asked, 9 min 20 s left
-  G     MASTER                  sync group of VI_1 VI_2                              takeover as asked, 9 min 20 s left
+  VI_1  MASTER  for 1 min 15 s  192.168.140.140          eth0 vrid 51 priority 254 (of 101)
+    takeover as asked, 9 min 20 s left
+  G     MASTER                  sync group of VI_1 VI_2
+  VI_1 is MASTER, because no director preempts it
 
-[192.168.140.140]:tcp:80  2 of 2 up
-  [192.168.140.137]:tcp:80  drained  weight 1  TCP_CHECK connected, 2 s ago
-  [192.168.140.139]:tcp:80  drained  weight 1  no check
-  [127.0.0.1]:tcp:80        waits              sorry server
+[192.168.140.140]:tcp:80  2 of 2 servers get clients
+  [192.168.140.137]:tcp:80  drained  12 connections  TCP_CHECK connected, 2 s ago; weight 1
+  [192.168.140.139]:tcp:80  drained  12 connections  weight 1
+  [127.0.0.1]:tcp:80        waits                    sorry server
 
 Drained
   192.168.140.137     3 connections of 2 clients left  cut off in 1 min 5 s
   192.168.140.139:80  a file in /etc/lvs/maintenance
 
-Kernel table  12 changes, 2 repaired after changes by others
-  master sync daemon on eth0, id 51"""
+Agent
+  pid           12
+  file          /etc/k.conf  abababababab
+  kernel table  12 changes, 2 repaired after changes by others, 0 refused
+  sync daemon   master on eth0, id 51"""
 
 
 def test_requests_groups_drains_and_the_table() -> None:
@@ -106,7 +121,7 @@ def test_requests_groups_drains_and_the_table() -> None:
         server["reasons"] = ["drained"]
     status["checker"]["counters"] = {"changes": 12, "repaired": 2, "refused": 0}
     status["checker"]["sync_daemons"] = [{"role": "master", "interface": "eth0", "id": 51}]
-    assert render(status, colour=False).partition("\n\n")[2] == ASKED
+    assert render(status, colour=False, verbose=True).partition("\n\n")[2] == ASKED
 
 
 def test_what_is_announced_to_which_routers() -> None:
@@ -170,6 +185,52 @@ def test_trouble_stands_first(path: tuple, value: object, says: str) -> None:
     place[path[-1]] = value
     second = render(status, colour=False).splitlines()[1]
     assert (second.startswith("! ") and says in second) if says else second == ""
+
+
+@given(st.lists(st.text("ab -:", min_size=1, max_size=260), min_size=5, max_size=5), st.booleans(), st.booleans())
+def test_no_line_is_too_long_and_folding_loses_nothing(texts, colour, verbose) -> None:
+    label, name, result, cause, address = texts
+    status: dict = copy.deepcopy(STATUS)
+    failed = [{"check": "X", "ok": False, "up": False, "text": result, "age": 1.0}]
+    status["checker"]["services"][0].update(label=name, servers=[SERVER, {**DOWN, "label": label, "checks": failed}])
+    status["vrrp"]["instances"]["VI_1"]["virtual_ipaddress"] = [address]
+    status["problems"] = [{"code": "new", "severity": "critical", "subject": "", "text": cause}]
+    shown = re.sub("\033\\[[0-9;]*m", "", render(status, colour=colour, verbose=verbose))
+    assert max(map(len, shown.splitlines())) <= WIDTH == 100
+    assert all("".join(text.split()) in "".join(shown.split()) for text in texts)
+
+
+def test_no_remedy_comes_before_a_cause() -> None:
+    rows = [
+        {"code": "new", "severity": severity, "subject": "", "text": f"cause {number}", "remedy": f"remedy {number}"}
+        for number, severity in enumerate(("critical", "critical", "warning"))
+    ]
+    assert render({**STATUS, "problems": rows}, colour=False).partition("\n\n")[0].splitlines() == [
+        "Critical  (lvs-agent 0.1.0)",
+        *("! cause 0", "! cause 1", "! cause 2"),
+        *("help: remedy 0", "help: remedy 1"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("keys", "reason"),
+    [
+        ({}, "kept because no server passes"),
+        ({"floor": 1}, "kept by the floor of 1"),
+        ({"one_primary": True}, "kept because it has not denied that it is the primary"),
+    ],
+)
+def test_a_kept_server_has_only_its_own_reason(keys, reason) -> None:
+    status: dict = copy.deepcopy(STATUS)
+    kept = {**SERVER, "alive": False, "held": True, "reasons": ["kept"], "checks": []}
+    status["checker"]["services"][0].update(keys, servers=[kept], sorry_server=None)
+    assert render(status, colour=False).endswith(f" {reason}")
+
+
+def test_a_udp_server_shows_its_flows() -> None:
+    status: dict = copy.deepcopy(STATUS)
+    status["checker"]["services"][0]["name"] = "[192.168.140.140]:udp:53"
+    assert "  42 flows\n" in render(status, colour=False)
 
 
 @pytest.mark.parametrize(

@@ -107,7 +107,9 @@ def test_a_vip_that_the_routers_do_not_get_is_a_problem(changes, expected, reach
 )
 def test_no_output_calls_a_vip_announced_that_reaches_no_router(daemon, sessions, is_announced):
     announced = {"daemon": daemon, "withdrawn": False, "routers": sessions, "addresses": {VIP: "announced"}}
-    text = status_text._format_announcements(status_text.Screen(colour=False), announced)[-1]
+    screen = status_text.Screen(colour=False)
+    status_text._add_announcements(screen, announced)
+    text = screen.lines[-1]
     badge, _cells = directors._list_routes(announced)[0]
     ((_labels, value),) = metrics._sample_announcements({"checker": {"announced": announced}})
     assert ["announced" in text, badge.kind == "good", value == 1] == [is_announced] * 3

@@ -15,6 +15,7 @@ from scenarios.directors.processes import LoneLoop
 from lvs_agent.monitoring import problems
 from lvs_agent.peers.returning import Peer, PeerState
 from lvs_agent.peers_process.status import report
+from lvs_agent.peers_process.wire import About
 from lvs_agent.problem import CRITICAL
 from lvs_agent.segment_process import Watcher
 
@@ -35,6 +36,10 @@ def link(*, silent=0.0, services="digest", differs=0.0, both=0.0, key="", port="
         standby=SimpleNamespace(pending={}),
         reach=SimpleNamespace(gives_way=gives_way),
         sharing=SimpleNamespace(status=dict),
+        about=About(),
+        find_about=lambda _name: About(),
+        find_reports=dict,
+        comparison=SimpleNamespace(report=None),
         both_master={"d2": {"V": NOW - both}} if both else {},
         revision_differs={"d2": NOW - differs} if differs else {},
     )

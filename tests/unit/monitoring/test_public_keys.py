@@ -20,7 +20,7 @@ from lvs_agent.monitoring.public_status import make_public
 
 PRIVATE = {"LastRun.output", "Acquisition.output"}
 MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
-MASKED |= {"ProblemRow.cause"}
+MASKED |= {"ProblemRow.cause", "Readiness.obstacle"}
 PUBLIC = {
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
     "LastRun": "running",
@@ -59,10 +59,11 @@ PUBLIC = {
     "CertificateRow": "service server expires_at",
     "TrackerPart": "certificates",
     "Checker": "services",
+    "Readiness": "host page state master_of can_take_over",
     "Director": "answers trouble master returning settled services syncid reached revision both_master "
     "same_services other_revision_seconds connections_taken",
     "Share": "instance share directors agreed drained trouble broken",
-    "Peers": "directors waits_for handing_over_to missing_share ping_nodes reached gives_way handed_over_again "
+    "Peers": "here directors waits_for handing_over_to missing_share ping_nodes reached gives_way handed_over_again "
     "shown_out port key shares",
     "PeersOptions": "probes moves",
     "Moves": "finishing reset passing obstacle",
@@ -119,11 +120,14 @@ def served():
         "checks": [{"check": "X", "ok": False, "text": SECRET}],
         "last_failure": {"text": SECRET, "age": 0},
     }
+    partner = {"answers": True, "same_services": True, "host": "", "state": "FAULT", "obstacle": SECRET}
+    partner.update(can_take_over=False, returning=False)
     status = {
         "time": 9.0,
         "config": {"file": "a.conf", "loaded_at": 1.0, "last_refusal": [f"a.conf:1:1: error[x]: {SECRET}"]},
         "processes": {},
         "vrrp": routers,
+        "peers": {"here": {"obstacle": SECRET}, "directors": {"d2": partner}},
         "checker": {
             "kernel": "ok",
             "services": [{"name": "web", "quorum_up": True, "sorry_server": None, "servers": [real]}],
@@ -135,6 +139,7 @@ def served():
     return {
         "LastRun": [tracked, routers["tracking"]["check c"]],
         "Acquisition": [routers["acquisitions"]["WEB"]],
+        "Readiness": [status["peers"]["here"], partner],
         "Check": real["checks"],
         "Failure": [real["last_failure"]],
         "Event": status["events"],

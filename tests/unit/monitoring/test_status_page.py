@@ -86,7 +86,7 @@ SORRY = {"name": "sorry", "in": True}
 @pytest.mark.parametrize(
     ("status", "kind", "text"),
     [
-        (make_status(), "good", "MASTER of WEB \u00b7 1 of 1 server up"),
+        (make_status(), "good", "MASTER of WEB \u00b7 1 of 1 server gets clients"),
         (make_status(vrrp=vrrp(state="BACKUP")), "good", "the master is x"),
         (make_status(vrrp=vrrp(state="BACKUP", master="")), "doubt", "has heard no master"),
         (make_status(vrrp=vrrp(state="FAULT", faults=["interface eth0"])), "bad", "WEB is in FAULT"),
@@ -104,7 +104,7 @@ SORRY = {"name": "sorry", "in": True}
             "the checks have not run yet",
         ),
         (make_status(service(DRAINED, server("b")), drains=[{"server": "192.0.2.1"}]), "doubt", "192.0.2.1 is drained"),
-        (make_status(service(server(weight=0))), "bad", "none takes connections"),
+        (make_status(service(server(weight=0))), "bad", "0 of 1 server gets clients"),
         (make_status(service(server(ok=False, held=True, reasons=["kept"]))), "bad", "it fails open"),
         (make_status(service()), "bad", "web: no server takes connections"),
         (make_status(service(DOWN, sorry_server=SORRY)), "bad", "the sorry server serves"),
@@ -116,7 +116,7 @@ SORRY = {"name": "sorry", "in": True}
         (
             make_status(reported=[make_finding("snat-missing", "web", "x")]),
             "bad",
-            "1 up, with a critical problem",
+            "gets clients, with a critical problem",
         ),
         (make_status(reported=[make_finding("new", "", "something new")]), "doubt", "something new"),
     ],
@@ -129,13 +129,14 @@ def test_the_verdict(status, kind, text) -> None:
 
 
 def fill(word):
-    director = {"answers": False, "trouble": word}
+    director = {"answers": False, "trouble": word, "host": word, "page": word}
+    here = {"host": word, "page": "", "state": "BACKUP", "master_of": [], "can_take_over": False, "obstacle": word}
     share = {"directors": {word: 1.0}, "drained": False, "agreed": True, "share": 1.0, "trouble": word}
     status = make_status(
         service(server(word, word), name=word, sorry_server={"name": word, "in": False}),
         word=word,
         vrrp=vrrp(word, word, state="BACKUP"),
-        peers={"directors": {word: director}, "shares": {word: share}},
+        peers={"here": here, "directors": {word: director}, "shares": {word: share}},
     )
     status["checker"]["announced"] = {"withdrawn": False, "addresses": {word: word}, "routers": {word: word}}
     return Page(status, word)
@@ -156,6 +157,21 @@ def test_a_large_pool_shows_its_faults_and_the_filter_finds_the_rest() -> None:
     assert page.text.count("TCP_CHECK") == services.MAX_SERVERS
     assert "50 more services, none with a fault" in page.text
     assert Page(make_status(*pools), "S98-9 up").text.count("TCP_CHECK") == 1
+
+
+@pytest.mark.parametrize(
+    ("query", "found"),
+    [("web1", 1), ("10.1.0.1", 1), ("10.1.0.1:80", 1), ("WEB25", 1), ("eb25", 7), ("down", 0), ("download", 255)],
+)
+def test_the_filter_prefers_a_whole_name(query, found) -> None:
+    servers = [server(f"[10.1.0.{number}]:tcp:80", label=f"web{number}") for number in range(1, 256)]
+    assert Page(make_status(service(*servers, label="download")), query).text.count("TCP_CHECK") == found
+
+
+@pytest.mark.parametrize("idle", [DRAINED, server(weight=0, reasons=["broken-path"])])
+def test_a_server_that_is_up_without_clients_is_not_counted(idle) -> None:
+    text = Page(make_status(service(idle, server("b"), server("c")))).text
+    assert text.count("2 of 3 servers get clients") == 2
 
 
 @pytest.mark.parametrize(

@@ -45,6 +45,14 @@ def test_a_report_comes_back():
     assert wire.decode(wire.encode(report)) == report
 
 
+def test_a_director_tells_of_itself_beside_the_keys_of_1_4():
+    report = wire.Report(STATE, about=wire.About("d1", "check caf\u00e9 fails", "2001:db8::1", 9650))
+    assert wire.decode(wire.encode(report)) == report
+    assert json.loads(wire.encode(report)).keys() == {"said", "name", "shares", "process", "sequence", "about"}
+    with pytest.raises(ValueError, match="page_address"):
+        wire.decode(wire.encode(report).replace(b"2001:db8::1", b"example.org/"))
+
+
 def test_what_a_newer_agent_adds_is_ignored():
     body = b'{"said":{"master":true,"new":[]},"name":"a","shares":{"b":{"weight":2,"new":1}},"new":1}'
     assert wire.decode(body) == wire.Report(PeerState(master=True), "a", {"b": ShareState(2)})

@@ -140,7 +140,7 @@ def test_the_segment_knows_them_as_real_servers():
 def test_the_screen_marks_backup_servers_and_their_weights():
     screen = status_text.render(report(*fail(write(), R1, R3, weights={(R2, None): 7})), colour=False)
     assert "the backup servers serve" in screen
-    assert "weight 7 (set at run time; the file has 1)  backup server" in screen
+    assert "backup server; weight 7 (set at run time; the file has 1)" in screen
 
 
 def test_the_screen_has_the_run_time_weight_of_an_idle_server():

@@ -7,17 +7,26 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT
-
-from ..status_parts import read_announced, read_vip_states
-from ..status_words import describe_request, duration
-from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, join, note, section, table, tag
+from ..status_parts import read_announced, read_directors, read_vip_states
+from ..status_words import (
+    BAD,
+    DOUBT,
+    GOOD,
+    State,
+    describe_request,
+    duration,
+    is_lowered,
+    judge_director,
+    judge_instance,
+    judge_tracked,
+)
+from .markup import RANKS, Html, join, make_id, note, section, table, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
         Announced,
-        Director,
         Instance,
+        Readiness,
         Share,
         Status,
         Tracked,
@@ -25,14 +34,13 @@ if TYPE_CHECKING:
     )
 
 Row = tuple[State, Sequence[object]]
-_KINDS = {"MASTER": GOOD, "BACKUP": QUIET, "FAULT": BAD}
 _INSTANCE_COLUMNS = (
     ("Instance", "name"),
     ("Addresses", "list"),
     ("Priority", "number"),
     ("Time in this state", "text"),
 )
-_TRACKED_COLUMNS = (("Tracked", "name"), ("By", "list"), ("Effect", "number"), ("Last result", "text"))
+_TRACKED_COLUMNS = (("Tracked", "name"), ("By", "list"), ("Effect", "list"), ("Last result", "text"))
 
 
 def render(status: Status) -> Iterator[Html]:
@@ -46,11 +54,11 @@ def render(status: Status) -> Iterator[Html]:
         yield section("vrrp", "Virtual routers", *tables)
     elif not vrrp and "vrrp" in status["processes"]:
         yield render_unknown("vrrp", "Virtual routers", "VRRP")
-    if peers and peers["directors"]:
-        rows = [_describe_director(*each) for each in peers["directors"].items()]
-        yield section("directors", "Other directors", _sort_table((("Director", "name"), ("Link", "text")), rows))
+    if directors := read_directors(status):
+        rows = [_describe_director(status, *each) for each in directors.items()]
+        yield section("directors", "Directors", table((("Director", "name"), ("Failover", "text")), rows, "plain"))
     elif not peers and "peers" in status["processes"]:
-        yield render_unknown("directors", "Other directors", "peers")
+        yield render_unknown("directors", "Directors", "peers")
     if peers and peers["shares"]:
         rows = [_describe_share(*each) for each in peers["shares"].items()]
         yield section("shares", "Shared VIPs", _sort_table((("Address", "name"), ("Clients", "text")), rows))
@@ -69,7 +77,6 @@ def _sort_table(columns: Sequence[tuple[str, str]], rows: Sequence[Row]) -> Html
 
 
 def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
-    state = State("FAULT, standby", QUIET) if one["standby"] else State(one["state"], _KINDS.get(one["state"], DOUBT))
     groups = [f", group {group}" for group, each in vrrp["groups"].items() if name in each["members"]]
     place = note(" ", one["interface"], f", vrid {one['virtual_router_id']}", *groups)
     addresses = " ".join([*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"]])
@@ -79,37 +86,36 @@ def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
     if one["state"] == "BACKUP":
         master = f"the master is {one['master']}, priority {one['master_priority']}"
         since.append(tag("div", master if one["master"] else "no master is heard yet"))
-    if one["state"] != "FAULT" and one.get("why"):
+    if is_lowered(one):
         since.append(tag("div", note(one["why"])))
     request = vrrp["mastership"].get(name)
     if request:
         since.append(tag("div", tag("strong", describe_request(request))))
-    return state, [join([name, place]), addresses, join([one["effective_priority"], lowered]), join(since)]
+    title = tag("span", name, place, id=make_id(name))
+    return judge_instance(one), [title, addresses, join([one["effective_priority"], lowered]), join(since)]
 
 
 def _describe_tracked(instance: str, each: Tracked) -> Row:
-    is_unknown = each["state"] in ("not known yet", LEFT_OUT) or each["unchecked"]
-    state = State(each["state"], BAD if each["failing"] else DOUBT if is_unknown else GOOD)
-    effect = "FAULT" if each["fault"] else f"{each['priority_change']:+d}" if each["priority_change"] else "none"
-    return state, [join([each["name"], note(" ", each["kind"])]), instance, effect, each["last"]]
+    state, effect = judge_tracked(each)
+    return state, [join([each["name"], note(" ", each["kind"])]), instance, effect or "none", each["last"]]
 
 
-def _describe_director(name: str, one: Director) -> Row:
-    if not one["answers"]:
-        return State("silent", BAD), [name, one["trouble"]]
-    facts = ["a master" if one["master"] else "returning" if one["returning"] else "a backup"]
-    facts.append("the same services" if one["same_services"] else "other services")
-    facts += [f"revision {one['revision']}"] if one["revision"] else []
-    facts += [f"MASTER of {router} too" for router in one["both_master"]]
-    kind = BAD if one["both_master"] else GOOD if one["same_services"] else DOUBT
-    return State("answers", kind), [name, ", ".join(facts)]
+def _describe_director(status: Status, address: str, one: Readiness) -> Row:
+    state, text = judge_director(status, address, one)
+    name = one["host"] or address
+    place = note(" ", address if one["host"] else "") if address else note(" this host")
+    link = tag("a", name, href=one["page"]) if one["page"] else name
+    return state, [tag("span", link, place, id=make_id(address)), text]
 
 
 def _describe_share(address: str, share: Share) -> Row:
     parts = ", ".join(f"{name} {part:.0%}" for name, part in share["directors"].items())
     word = "stands by" if share["drained"] else f"{share['share']:.0%} here" if share["agreed"] else "moving"
     kind = BAD if share["trouble"] else GOOD if share["share"] and share["agreed"] else DOUBT
-    return State(word, kind), [address, share["trouble"] or parts or "no agreement known"]
+    return State(word, kind), [
+        tag("span", address, id=make_id(address)),
+        share["trouble"] or parts or "no agreement known",
+    ]
 
 
 def _list_routes(announced: Announced) -> list[Row]:

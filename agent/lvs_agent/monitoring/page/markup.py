@@ -4,14 +4,15 @@
 
 from __future__ import annotations
 
+import hashlib
 import html
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ...text import printable
+from ...text import octets, printable
+from ..status_words import BAD, DOUBT, GOOD, QUIET, State
 
 MAX_TEXT_LENGTH = 500
-BAD, DOUBT, QUIET, GOOD = "bad", "doubt", "quiet", "good"
 RANKS = {BAD: 0, DOUBT: 1, QUIET: 2, GOOD: 2}
 """The order in which things are shown."""
 SIGNS = {BAD: "\u2716", DOUBT: "\u25b2", QUIET: "\u25cb", GOOD: "\u2714"}
@@ -21,14 +22,6 @@ class Html(NamedTuple):
     """Markup that is safe to send."""
 
     text: str
-
-
-class State(NamedTuple):
-    """A state in words, and its kind: BAD, DOUBT, QUIET or GOOD. notes: lines that a table shows below it."""
-
-    word: str
-    kind: str
-    notes: tuple[str, ...] = ()
 
 
 def escape(part: object) -> str:
@@ -48,6 +41,11 @@ def tag(element: str, *children: object, **attributes: object) -> Html:
     """An element. In the name of an attribute `_` stands for `-`, and is dropped at the end."""
     pairs = "".join(f' {key.rstrip("_").replace("_", "-")}="{escape(value)}"' for key, value in attributes.items())
     return Html(f"<{element}{pairs}>{join(children).text}</{element}>")
+
+
+def make_id(subject: str) -> str:
+    """The id of the element about a subject, by which a link finds it and a refresh keeps it."""
+    return f"s{hashlib.sha256(octets(subject)).hexdigest()[:12]}"
 
 
 def badge(state: State) -> Html:

@@ -5,6 +5,7 @@
 "use strict";
 const INTERVAL_MS = 2000, TIMEOUT_MS = 6000, MAX_AGE_MS = 10000, TYPING_MS = 250;
 const byId = (id) => document.getElementById(id);
+const keyOf = (node) => node.id || node.dataset?.key || "";
 let readAt = Date.now() - 1000 * document.body.dataset.age;
 let title = document.title, trouble = "", paused = false, timer, latest = 0;
 
@@ -14,9 +15,16 @@ function patch(old, fresh) {
   if (old.nodeType === Node.TEXT_NODE) return void (old.data = fresh.data);
   for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
   for (const {name, value} of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-  const olds = [...old.childNodes], freshes = [...fresh.childNodes];
-  freshes.forEach((child, place) => (olds[place] ? patch(olds[place], child) : old.append(child)));
-  for (const child of olds.slice(freshes.length)) child.remove();
+  // A child with a key is matched by it, the others by their order. Otherwise a link that has the focus would come to
+  // stand for another service when the services are sorted anew.
+  const olds = new Map();
+  for (const child of old.childNodes) olds.set(keyOf(child), [...(olds.get(keyOf(child)) ?? []), child]);
+  const pairs = [...fresh.childNodes].map((child) => [olds.get(keyOf(child))?.shift(), child]);
+  for (const child of [...olds.values()].flat()) child.remove();
+  pairs.forEach(([kept, child], place) => {
+    if ((kept ?? child) !== old.childNodes[place]) old.insertBefore(kept ?? child, old.childNodes[place] ?? null);
+    if (kept) patch(kept, child);
+  });
 }
 
 function showClockTimes(page) {
@@ -53,7 +61,9 @@ async function refresh() {
   if (!trouble) {
     // Behind a VIP another director may respond now, so the name is replaced too.
     showClockTimes(page);
+    const focused = document.activeElement;
     for (const part of ["h1", "#top", "#bottom", "#foot"]) patch(document.querySelector(part), page.querySelector(part));
+    if (focused !== document.activeElement) focused?.focus({preventScroll: true});  // an element that moves loses it
     [title, readAt] = [page.title, askedAt - 1000 * page.body.dataset.age];
   }
   showAge();

@@ -8,13 +8,15 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import list_drain_names
 
-from ...server_reason import ServerReason
 from ...text import octets
-from ..server_states import find_impairment
 from ..status_words import (
+    BAD,
+    DOUBT,
+    QUIET,
+    State,
     describe_balancing,
     describe_last_failure,
     describe_rise,
@@ -22,16 +24,22 @@ from ..status_words import (
     describe_transitions,
     duration,
     explain_reasons,
+    judge_server,
+    judge_service,
     name_server,
     name_service,
 )
-from .markup import BAD, DOUBT, GOOD, QUIET, RANKS, Html, State, badge, count, join, note, table, tag
+from .markup import RANKS, Html, badge, count, join, make_id, note, table, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
 
+    from ...server_reason import ServerReason
+
 MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""
+_STATES = frozenset(("up", "down", "drained", "failing", "standby"))
+"""The filter never takes these for a part of a name, even if no server is in that state."""
 _COLUMNS = (
     ("Server", "name"),
     ("Weight", "number"),
@@ -45,11 +53,12 @@ _COLUMNS = (
 
 
 class Server(NamedTuple):
-    """A real server's status, its state, and the text in which the filter searches."""
+    """A real server's status, its state, and what the filter searches: its names and state, and its results."""
 
     status: status_types.Server
     state: State
-    words: str
+    keys: str
+    results: str
     reasons: list[ServerReason]
 
 
@@ -67,7 +76,7 @@ def read(checker: status_types.Checker, critical: Collection[str]) -> list[Servi
     for service in checker["services"]:
         servers = [_read_server(service, server) for server in service["servers"]]
         servers.sort(key=lambda server: RANKS[server.state.kind])
-        state = _judge_service(service, servers, checker["kernel"])
+        state = judge_service(service, (server.state for server in servers), checker["kernel"])
         if state.kind != BAD and service["name"] in critical:
             state = State(f"{state.word}, with a critical problem", BAD)
         services.append(Service(service, state, servers))
@@ -75,55 +84,18 @@ def read(checker: status_types.Checker, critical: Collection[str]) -> list[Servi
 
 
 def _read_server(service: status_types.Service, server: status_types.Server) -> Server:
-    names = list_drain_names(server["name"])
     reasons = read_reasons(server)
-    state = _judge_server(service, server, reasons)
-    results = (check.get("text", "") for check in server["checks"])
+    state = judge_server(service, server, reasons)
+    names = (name_service(service), *list_drain_names(service["name"]), name_server(server))
     role = "backup" if server.get("backup") else ""
-    title = (name_service(service), *list_drain_names(service["name"]))
-    words = (*title, name_server(server), *names, state.word, role, *results)
-    return Server(server, state, " ".join(words).lower(), reasons)
-
-
-def _do_backups_serve(service: status_types.Service) -> bool:
-    return "backup_pool" in service and bool(service["backup_pool"]["in"])
-
-
-def _judge_server(service: status_types.Service, server: status_types.Server, reasons: list[ServerReason]) -> State:
-    impairment = find_impairment(service, server, reasons)
-    if impairment:
-        return State(impairment.word, BAD if impairment.code == "server-down" else DOUBT)
-    if server.get("standby"):
-        return State("standby", QUIET)
-    if server.get("flapping"):
-        return State("up, flapping", DOUBT)
-    if not read_weight_as_master(server):
-        return State("up, waits" if ServerReason.WAITS in reasons else "up, idle", QUIET)
-    if not server["checks"] or service.get("suspended"):
-        return State("unchecked", QUIET)
-    return State("up, starting" if ServerReason.SLOW_START in reasons else "up", GOOD)
-
-
-def _judge_service(service: status_types.Service, servers: Sequence[Server], kernel: str) -> State:
-    up = sum(1 for each in servers if each.status["alive"] and not each.status["held"])
-    words = f"{up:,} of {len(servers):,} up"
-    if kernel != "ok":
-        return State("not in the kernel", BAD)
-    if service["sorry_server"] and service["sorry_server"]["in"]:
-        return State(f"{words}, the sorry server serves", BAD)
-    if not up:
-        return State(words, BAD)
-    if not service["quorum_up"] and not _do_backups_serve(service):
-        return State(f"{words}, no quorum", BAD)
-    if not any(read_weight_as_master(each.status) for each in servers):
-        return State(f"{words}, none takes connections", BAD)
-    if _do_backups_serve(service):
-        return State(f"{words}, the backup servers serve", DOUBT)
-    return State(words, DOUBT if any(each.state.kind in (BAD, DOUBT) for each in servers) else GOOD)
+    keys = " ".join((*names, *list_drain_names(server["name"]), state.word.replace(",", ""), role)).lower()
+    results = " ".join(check.get("text", "") for check in server["checks"]).lower()
+    return Server(server, state, f" {keys} ", results, reasons)
 
 
 def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
     """The services with the servers that have all these words, in lower case."""
+    words = [_sharpen(word, services) for word in words]
     matches = [(service, _select(service.servers, words)) for service in services]
     matches = [(service, servers) for service, servers in matches if servers or not words]
     shown = matches[:MAX_SERVICES]
@@ -137,9 +109,16 @@ def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
         yield tag("p", f"{left}. The filter finds them.", class_="more")
 
 
+def _sharpen(word: str, services: Sequence[Service]) -> str:
+    """Put blanks around a word that is a whole name, address or state, so that `web1` does not find web10 as well."""
+    whole = f" {word} "
+    is_known = word in _STATES or any(whole in server.keys for service in services for server in service.servers)
+    return whole if is_known else word
+
+
 def _select(servers: list[Server], words: Sequence[str]) -> list[Server]:
     for word in words:
-        servers = [server for server in servers if word in server.words]
+        servers = [each for each in servers if word in each.keys or (word[0] != " " and word in each.results)]
     return servers
 
 
@@ -160,7 +139,7 @@ def _tally(states: Sequence[State], noun: str) -> str:
 
 def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[Server]) -> Html:
     status = service.status
-    rows = [(_add_history(server), _list_cells(server.status, server.reasons)) for server in shown]
+    rows = [(_add_history(server), _list_cells(status, server.status, server.reasons)) for server in shown]
     sorry = status["sorry_server"]
     if sorry:
         state = State("serves", BAD) if sorry["in"] else State("waits", QUIET)
@@ -169,7 +148,7 @@ def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[
     balancing = tag("span", describe_balancing(status), class_="balancing")
     head = tag("header", tag("h3", link), badge(service.state), balancing, note(_describe_traffic(service)))
     more = [tag("p", f"{_tally([each.state for each in hidden], 'more server')}.", class_="more")] if hidden else []
-    return tag("article", head, table(_COLUMNS, rows, "servers"), *more)
+    return tag("article", head, table(_COLUMNS, rows, "servers"), *more, id=make_id(status["name"]))
 
 
 def _describe_traffic(service: Service) -> str:
@@ -181,7 +160,9 @@ def _describe_traffic(service: Service) -> str:
     return f"{active:,} active, {rates}"
 
 
-def _list_cells(server: status_types.Server, reasons: list[ServerReason]) -> list[object]:
+def _list_cells(
+    service: status_types.Service, server: status_types.Server, reasons: list[ServerReason]
+) -> list[object]:
     traffic = server.get("traffic")
     numbers = [f"{traffic[key]:,}" if traffic else "" for key in ("active", "inactive", "cps")]
     rates = [_format_rate(traffic[key]) if traffic else "" for key in ("inbps", "outbps")]
@@ -189,7 +170,7 @@ def _list_cells(server: status_types.Server, reasons: list[ServerReason]) -> lis
     marks = ["backup server"] if server.get("backup") else []
     if "runtime_weight" in server:
         marks.append(f"weight set at run time; the file has {server['configured_weight']}")
-    marks += explain_reasons(reasons)
+    marks += explain_reasons(service, reasons)
     if "label" in server:
         marks.insert(0, server["name"])
     name = join([server.get("label", server["name"]), *(tag("div", note(mark)) for mark in marks)])

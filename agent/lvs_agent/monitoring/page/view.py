@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ...problem import CRITICAL, split_status_rows
-from ..status_parts import read_instances
-from ..status_words import duration
+from ...problem import CRITICAL, parse_status_row, split_status_rows
+from ..status_parts import read_directors, read_instances
+from ..status_words import BAD, DOUBT, State, describe_serving, duration, judge_overall
 from . import directors, services
-from .markup import BAD, DOUBT, GOOD, SIGNS, Html, State, badge, count, join, note, section, tag
+from .markup import SIGNS, Html, badge, count, join, make_id, note, section, tag
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import PublicStatus
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ProblemRow, PublicStatus
 
 MAX_PROBLEMS, MAX_WORDS = 20, 8
 """The most problems on the page, and the most words of the filter."""
@@ -27,11 +27,7 @@ class View:
         critical = {one.subject for one in split_status_rows(status["problems"]) if one.severity == CRITICAL}
         checker = status.get("checker")
         self._services = services.read(checker, critical) if checker else []
-        self._findings = [
-            State(row["text"], BAD if row["severity"] == CRITICAL else DOUBT) for row in status["problems"]
-        ]
-        kind = self._findings[0].kind if self._findings else GOOD
-        self.verdict = State({BAD: "Critical", DOUBT: "Needs attention", GOOD: "No problems"}[kind], kind)
+        self.verdict = judge_overall({row["severity"] for row in status["problems"]})
         self._top = join([self._render_verdict(), *directors.render(status)])
         self._events = self._render_events()
 
@@ -46,14 +42,26 @@ class View:
         return self._top, join([*sections, self._events])
 
     def _render_verdict(self) -> Html:
-        words = {BAD: "critical", DOUBT: "warning"}
-        shown = self._findings[:MAX_PROBLEMS]
-        items = [tag("li", badge(State(words[each.kind], each.kind)), tag("span", each.word)) for each in shown]
-        if len(self._findings) > len(shown):
-            items.append(tag("li", note(f"and {len(self._findings) - len(shown):,} more")))
+        problems = self.status["problems"]
+        items = list(map(self._render_problem, problems[:MAX_PROBLEMS]))
+        if len(problems) > MAX_PROBLEMS:
+            items.append(tag("li", note(f"and {len(problems) - MAX_PROBLEMS:,} more")))
         heading = tag("h2", tag("i", SIGNS[self.verdict.kind], aria_hidden="true"), self.verdict.word, role="status")
         parts = [tag("header", heading, tag("p", self._summarize())), *([tag("ul", *items)] if items else [])]
         return tag("section", *parts, id="verdict", class_=self.verdict.kind)
+
+    def _render_problem(self, row: ProblemRow) -> Html:
+        """The link has no query, because the filter may hide the row."""
+        state = State(row["severity"], BAD if row["severity"] == CRITICAL else DOUBT)
+        shown = (
+            *read_instances(self.status),
+            *read_directors(self.status),
+            *(one.status["name"] for one in self._services[: services.MAX_SERVICES]),
+        )
+        has_row = row["subject"] and row["subject"] in shown
+        text = tag("a", row["text"], href=f"./#{make_id(row['subject'])}") if has_row else row["text"]
+        remedy = tag("div", note(parse_status_row(row).remedy))
+        return tag("li", badge(state), tag("span", text, remedy), data_key=make_id(f"{row['code']} {row['subject']}"))
 
     def _summarize(self) -> str:
         instances = read_instances(self.status)
@@ -66,8 +74,7 @@ class View:
         ]
         servers = [server.status for service in self._services for server in service.servers]
         if self._services:
-            up = sum(1 for server in servers if server["alive"] and not server["held"])
-            parts.append(f"{up:,} of {count(len(servers), 'server')} up in {count(len(self._services), 'service')}")
+            parts.append(f"{describe_serving(servers)} in {count(len(self._services), 'service')}")
         return " \u00b7 ".join(parts)
 
     def _render_events(self) -> Html:

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status page in chromium and `lvs-agent status`, of a floating IP that tracks a unit of the real systemd."""
+
+from __future__ import annotations
+
+import pytest
+from browser import Browser
+from existing_pair import VIP, holders
+from netns import becomes
+from recipe_hosts import paste_recipe
+from recipes import ADDRESSES
+
+pytestmark = pytest.mark.hosts
+
+CLUSTER = f"""lvs_cluster:
+  vip: {VIP}
+  track: {{unit: web, port: 80, path: /health}}
+  global_defs: {{metrics: 0.0.0.0}}
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with paste_recipe("proxy") as user:
+        (user.folder / "group_vars" / "all.yml").write_text(CLUSTER)
+        for name in user.cluster.hosts:
+            user.cluster.ssh(name, "systemctl start web")
+        user.type("ansible-playbook -i inventory.yml lvs.cluster.site")
+        yield user.cluster
+
+
+@pytest.fixture(scope="module")
+def browser(cluster, tmp_path_factory):
+    browser = Browser(tmp_path_factory.mktemp("browser"), cluster.inside(()))
+    yield browser
+    browser.close()
+
+
+@pytest.fixture(scope="module")
+def failed_over(cluster, browser):
+    """The former master, whose application is dead, and the new one, whose page is open."""
+    (old,) = holders(cluster)
+    (new,) = set(cluster.hosts) - {old}
+    browser.call("Page.navigate", url=f"http://{ADDRESSES[new]}:9650/")
+    browser.await_texts("#directors", f"{new} this host can take over", f"MASTER {old} {ADDRESSES[old]}")
+    cluster.ssh(old, "systemctl stop web")
+    becomes(lambda: holders(cluster), [new], 30)
+    return old, new
+
+
+def test_the_other_host_says_that_no_failover_is_possible(cluster, browser, failed_over, tmp_path):
+    old, new = failed_over
+    browser.await_texts("#directors tr.bad", f"BACKUP {old}", "cannot take over: check", "web.service: inactive")
+    browser.await_texts("#verdict", "Needs attention", f"the director {old} ({ADDRESSES[old]}) cannot take over")
+    for width in (400, 1200):
+        browser.resize(width, 900)
+        browser.photograph(tmp_path / f"partner-{width}.png")
+    for name in (old, new):
+        screen = cluster.ssh(name, "lvs-agent status").stdout
+        print(screen)
+        assert max(map(len, screen.splitlines())) <= 100
+        assert "web.service: inactive" in " ".join(" ".join(screen.splitlines()[:5]).split())
+
+
+def test_the_failed_host_names_its_check_also_after_it_recovers(cluster, browser, failed_over):
+    old, _new = failed_over
+    browser.evaluate("document.querySelector('#directors a').click()")
+    browser.await_texts("h1", old)
+    browser.await_texts("#vrrp", "BACKUP", "(check service fails)", "gives up the VIP")
+    cluster.ssh(old, "systemctl start web")
+    browser.await_texts("#events", "check service is up", "check service is down", "MASTER -> BACKUP: check service")
+    browser.await_texts("#verdict", "No problems")
+    told = browser.read("body") + cluster.ssh(old, "lvs-agent status -v; journalctl -t lvs-agent").stdout
+    assert "standby" not in told
+    assert browser.complaints == []
