@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.exp
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
+from lvs_agent.link.listeners_io import Listener
 from lvs_agent.tracker_process import child as tracker
 
 from .directors import files
@@ -208,7 +209,7 @@ def test_a_new_process_goes_on_waiting_for_a_recovery_to_last(track, child):
 
 def test_a_new_tracker_remembers_a_failure_at_the_vip(monkeypatch):
     """The application is bound to the VIP, so a host looks healthy as soon as it has given the VIP away."""
-    monkeypatch.setattr(tracker, "list_bound_addresses", lambda _port, **_options: {VIP})
+    monkeypatch.setattr(tracker, "list_listeners", lambda _port, **_options: [Listener(VIP)])
     monkeypatch.setattr(
         tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
     )

@@ -77,9 +77,15 @@ def encode_dump(family: int) -> bytes:
     return _REQUEST.pack(family, IPPROTO_TCP, 1 << (_INFO - 1), _STATES, b"")
 
 
-def encode_listener_dump(family: int, protocol: int) -> bytes:
-    """Return the body of the request that lists the TCP or UDP sockets that wait for clients."""
-    return _REQUEST.pack(family, protocol, 0, 1 << (_LISTEN if protocol == IPPROTO_TCP else _CLOSE), b"")
+def encode_listener_dump(family: int, protocol: int, port: int) -> bytes:
+    """Return the body of the request that lists the TCP or UDP sockets that wait for clients on a port."""
+    state = _LISTEN if protocol == IPPROTO_TCP else _CLOSE
+    return _REQUEST.pack(family, protocol, 0, 1 << state, struct.pack("!H", port))
+
+
+def count_waiting(body: memoryview) -> int:
+    """Read from the inet_diag_msg of a TCP listener how many connections its program has not accepted yet."""
+    return int(_QUEUES.unpack_from(body)[0])
 
 
 def encode_identity(address: bytes, port: int, peer: bytes, peer_port: int) -> bytes:

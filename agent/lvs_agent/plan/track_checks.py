@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 
+from ..checks.endpoint import Endpoint
 from ..checks.outcome import StandbySigns
 from ..checks.protocols.dns import DnsCheck
 from ..checks.protocols.mysql import MysqlCheck
@@ -28,7 +29,6 @@ from .checks import service_name, service_numbers
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..checks.endpoint import Endpoint
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
@@ -98,6 +98,11 @@ class Places(NamedTuple):
 
 
 NO_PLACES = Places()
+CONNECTION_PAUSE = 5.0
+"""Seconds between two connections of a TCP_CHECK that passes. They only show whether the application accepts them."""
+REQUESTS_IN_PATIENCE = 8
+"""How often a healthy application is asked within yield_after. Only a request shows a bad response. With fewer of
+them, a master would yield noticeably later, or to a backup that has the same fault and does not know it yet."""
 
 
 @dataclass(frozen=True)
@@ -122,6 +127,22 @@ class TrackCheck:
         if not isinstance(condition, NetworkCondition) or condition.schedule.delay_loop <= self.interval:
             return self.rise
         return math.ceil(self.rise * self.interval / condition.schedule.delay_loop)
+
+    def find_pause(self, condition: NetworkCondition) -> float:
+        """Return the seconds from one attempt to the next while it passes and its port is open; 0: the interval.
+
+        Only a request can show a change of role, so a check without yield_after makes one at each interval.
+        """
+        endpoint: Endpoint | None = getattr(condition.check, "endpoint", None)
+        if endpoint is None or not endpoint.port or self.places is NO_PLACES or condition.schedule.urls > 1:
+            return 0.0
+        if endpoint != Endpoint(endpoint.address, endpoint.port, endpoint.timeout):
+            return 0.0  # a mark or a source can give its packets another way
+        if isinstance(condition.check, TcpCheck):
+            return 0.0 if condition.check.half_open else CONNECTION_PAUSE
+        if self.fall == 1 or isinstance(condition.check, UpstreamCheck):
+            return 0.0
+        return min(self.patience.failure / REQUESTS_IN_PATIENCE, endpoint.timeout / 2)
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:

@@ -19,7 +19,7 @@ from ..checks.transports import DatagramCheck
 from ..failure_kind import FailureKind
 from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
-from ..link.listeners_io import list_bound_addresses
+from ..link.listeners_io import list_listeners
 from ..loop import Loop
 from ..memory import Memory
 from ..network import format_endpoint
@@ -28,6 +28,7 @@ from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
 from ..vrrp.fitness import Grade, dump_grade, load_grade
 from . import binding
+from .rests import Rests
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
 from .verdicts import Verdicts, identify_condition
 
@@ -93,7 +94,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
 
 
 class Tracker:
-    """Network checks run on their own schedule; units and quorums are asked for at each interval."""
+    """Network checks run on their own schedule; units, quorums and ports are asked for at each interval."""
 
     def __init__(
         self, loop: Loop, send: messages.Send, carried: Mapping[str, bool], memory: Memory | None = None
@@ -112,7 +113,7 @@ class Tracker:
         self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
         self._runner.context.on_attempt = self._on_attempt
         self._runner.context.on_postponed = self._on_postponed
-        self._units = Units(loop)
+        self._units, self._rests = Units(loop), Rests(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
@@ -151,6 +152,7 @@ class Tracker:
             if isinstance(condition, NetworkCondition)
         ]
         self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
+        self._rests.end_all()
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
     def status(self) -> dict[str, object]:
@@ -178,11 +180,17 @@ class Tracker:
 
     def _poll(self, name: str, now: float) -> None:
         plan = self._plans.get(name)
-        polled = [each for each in plan.conditions if not isinstance(each, NetworkCondition)] if plan else []
-        if plan is None or not polled:
+        if plan is None:
+            return
+        polled = [each for each in plan.conditions if not isinstance(each, NetworkCondition) or plan.find_pause(each)]
+        if not polled:
             return
         self._loop.wake(("poll", name), now + plan.interval, functools.partial(self._poll, name))
         for condition in polled:
+            if isinstance(condition, NetworkCondition):
+                if self._rests.look(CheckKey(name, condition), now):
+                    self._verdicts.prolong_success(name, condition, now)
+                continue
             if (name, condition) in self._unanswered:
                 unit = isinstance(condition, UnitCondition)
                 text = (
@@ -220,6 +228,9 @@ class Tracker:
                 role=key.condition.read_role(outcome.kind),
                 outcome=outcome,
             )
+            if attempted.ok and outcome is attempted and self._verdicts.is_steady(key.service, key.condition):
+                pause = self._plans[key.service].find_pause(key.condition)
+                self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
@@ -228,7 +239,7 @@ class Tracker:
             return outcome
         try:
             is_udp = isinstance(key.condition.check, get_args(DatagramCheck))
-            bound = list_bound_addresses(key.condition.port, is_udp=is_udp)
+            bound = {one.address for one in list_listeners(key.condition.port, is_udp=is_udp)}
             host = binding.Host(key.condition.port, bound, list_addresses() if bound else {})
         except OSError:
             return outcome

@@ -130,6 +130,16 @@ class Verdicts:
         if before is not None:
             self._results[name, condition] = before._replace(text=text, is_stale=True, is_standby=False)
 
+    def prolong_success(self, name: str, condition: Condition, now: float) -> None:
+        """Note that a condition rests, and its port is open. Otherwise the rest would come off yield_after."""
+        before = self._results[name, condition]
+        self._results[name, condition] = before._replace(passed_at=now, grade=before.grade._replace(passed_at=now))
+
+    def is_steady(self, name: str, condition: Condition) -> bool:
+        """Return whether a condition passes, and has nothing left to prove after a failure."""
+        result = self._results[name, condition]
+        return result.grade.fitness is Fitness.FIT and result.score.verdict is True
+
     def list_unchecked(self) -> frozenset[str]:
         """The checks with a condition that is down, or keeps an old verdict, because it cannot be tested."""
         return frozenset(

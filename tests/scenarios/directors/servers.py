@@ -4,10 +4,11 @@
 
 from lvs_agent.checks.task import Task
 from lvs_agent.dns_pool.records import Record, Response
+from lvs_agent.failure_kind import FailureKind
 from lvs_agent.notify.scripts import TIMED_OUT, PendingScript
 from lvs_agent.peers_process import nodes_io
 
-from .processes import Descriptor
+from .processes import Descriptor, running
 
 RESPONSE_TIME, SCRIPT_TIME = 0.002, 0.01
 
@@ -22,6 +23,14 @@ class Attempts(Task):
 
     def abandon(self):
         """The next timer of the task replaces that of the attempt."""
+
+
+def is_port_open(check):
+    """The kernel completes a handshake also for an application that hangs or gives errors."""
+    outcome = running.process.director.run_check(check)[1]
+    if outcome.ok or check.name == "TCP_CHECK":
+        return outcome.ok
+    return outcome.kind not in (FailureKind.REFUSED, FailureKind.UNREACHABLE)
 
 
 class Nodes(nodes_io.Nodes):
