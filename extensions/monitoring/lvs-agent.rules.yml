@@ -39,12 +39,12 @@ groups:
         annotations:
           summary: "{{ $value }} hosts are MASTER of {{ $labels.cluster }} {{ $labels.vrrp_instance }}: do they hear each other?"
       - alert: LvsVrrpFault
-        expr: "lvs_agent_vrrp_state{state=\"FAULT\"} == 1 unless ignoring (state) lvs_agent_vrrp_standby == 1"
+        expr: "(lvs_agent_vrrp_state{state=\"FAULT\"} == 1 unless ignoring (state) lvs_agent_vrrp_standby == 1) or ignoring (state) lvs_agent_vrrp_unfit == 1"
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.vrrp_instance }} on {{ $labels.instance }} is in FAULT: no redundancy"
+          summary: "{{ $labels.vrrp_instance }} on {{ $labels.instance }} is in FAULT, or its application fails: no redundancy"
       - alert: LvsMastershipFlaps
         expr: "increase(lvs_agent_vrrp_events_total{event=\"transitions\"}[10m]) > 6"
         for: 0s

@@ -232,6 +232,11 @@ def _states(status: Status) -> Iterator[Sample]:
             yield (name, state), float(each["state"] == state)
 
 
+def _sample_unfit(status: Status) -> Iterator[Sample]:
+    for name, each in read_instances(status).items():
+        yield (name,), float("tracked-fails" in each.get("priority_reasons", ()))
+
+
 def _mastership_requests(status: Status) -> Iterator[Sample]:
     vrrp = status.get("vrrp")
     for name, request in ((vrrp.get("mastership") if vrrp else None) or {}).items():
@@ -344,6 +349,13 @@ FAMILIES: tuple[Family, ...] = (
         "1 while it is in FAULT only because its database is a standby, and another host is master.",
         ("vrrp_instance",),
         _instance("standby"),
+    ),
+    Family(
+        "vrrp_unfit",
+        "gauge",
+        "1 while it yields to any other host, because a tracked script or check with yield_on_failure fails.",
+        ("vrrp_instance",),
+        _sample_unfit,
     ),
     Family("vrrp_priority", "gauge", "The configured priority.", ("vrrp_instance",), _instance("priority")),
     Family(

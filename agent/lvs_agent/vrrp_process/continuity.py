@@ -25,6 +25,8 @@ SAVE_DELAY = 0.0005
 """Seconds for each router and tracked object from a change until it is saved, so that a failover comes first."""
 _SUBJECT, _GRADES = "routers", "grades"
 _EXAMINED_KINDS = ("script", "process", "bfd", "check")
+_UNFIT = "UNFIT"
+"""Among the notified states: a BACKUP whose scripts were told FAULT."""
 _KEPT_KINDS = (*_EXAMINED_KINDS, "packet filter")
 """The others, interfaces and files, are read at once."""
 
@@ -161,10 +163,25 @@ class Continuity:
         """
         if notice in (Notice.PRIORITY, Notice.MASTER_RX_LOWER_PRI):
             return True
-        is_repeated = self._notified.get(subject) == notice.value == self._last_states.get(instance)
+        notified = Notice.BACKUP.value if self.is_notified_unfit(subject) else self._notified.get(subject)
+        if notified == notice.value == self._last_states.get(instance):
+            return False
         self._notified[subject] = notice.value
         self.save_soon()
-        return not is_repeated
+        return True
+
+    def is_notified_unfit(self, subject: str) -> bool:
+        """Return whether the scripts of a backup were last told FAULT."""
+        return self._notified.get(subject) == _UNFIT
+
+    def record_fitness(self, subject: str, *, is_unfit: bool) -> bool:
+        """Record whether a subject is unfit, and return whether that is news for the scripts of a backup."""
+        before, after = (Notice.BACKUP.value, _UNFIT) if is_unfit else (_UNFIT, Notice.BACKUP.value)
+        if self._notified.get(subject) != before:
+            return False
+        self._notified[subject] = after
+        self.save_soon()
+        return True
 
     def rename(self, names: Mapping[str, str]) -> None:
         """Follow a reload. names: new name by old name, of the instances that continue."""

@@ -77,6 +77,13 @@ class LastResort:
             return True
         return track.is_failing(tracked, self._tracking.verdicts.get((tracked.kind, tracked.name)))
 
+    def is_unfit(self, name: str, *, was_unfit: bool) -> bool:
+        """Return whether keepalived would have this instance in FAULT, because what it tracks has failed for good."""
+        if Reason.TRACKED_FAILS not in self._arbiter.list_reasons(name):
+            return False
+        grades = (self._tracking.find_fitness(each) for each in self._routers[name].plan.tracked if each.yields)
+        return was_unfit or max(grades, default=Fitness.FIT) >= Fitness.FAILING
+
     def refuse_takeover(self, name: str) -> str:
         """Return why a takeover would take the VIPs from a working master to an application that fails; or ''.
 

@@ -66,19 +66,27 @@ class Notices:
             if plan.notify_priority:
                 self.notifier.write(f'INSTANCE "{plan.name}" {state}_PRIORITY {priority}')
             return
+        self.tell_instance(plan, notice, priority)
+        if notice in _MOVES:
+            self._send(InstanceMoved(plan.name, notice.value, source, reason))
+
+    def tell_instance(self, plan: Instance, notice: Notice, priority: int) -> None:
+        """Notify the FIFOs, the scripts and the mail's recipients, but not SNMP and D-Bus, which show the state."""
         self.notifier.write(f'INSTANCE "{plan.name}" {notice.value} {priority}')
         words = ("INSTANCE", plan.name, notice.value, str(priority))
         self._run(plan.scripts, notice, () if notice is Notice.MASTER_RX_LOWER_PRI else words, f"instance {plan.name}")
-        if notice in _MOVES:
-            self._send(InstanceMoved(plan.name, notice.value, source, reason))
         if self._process is not None and self._process.mailing is not None:
             self._mail(self._process.mailing.instance(plan.name, notice))
 
     def group(self, each: Group, notice: Notice) -> None:
-        """Notify of one sync group; the priority given is always 0, as in keepalived."""
+        """Notify of one sync group."""
+        self.tell_group(each, notice)
+        self._send(GroupMoved(each.name, notice.value))
+
+    def tell_group(self, each: Group, notice: Notice) -> None:
+        """As `tell_instance`. The priority given is always 0, as in keepalived."""
         self.notifier.write(f'GROUP "{each.name}" {notice.value} 0')
         self._run(each.scripts, notice, ("GROUP", each.name, notice.value, "0"), f"group {each.name}")
-        self._send(GroupMoved(each.name, notice.value))
         if self._process is not None and self._process.mailing is not None:
             self._mail(self._process.mailing.group(each.name, notice))
 

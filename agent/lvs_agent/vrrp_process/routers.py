@@ -39,6 +39,7 @@ from ..vrrp.events import (
 )
 from ..vrrp.pacing import Pacer
 from ..vrrp.planned import STANDBY
+from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 from . import acquisitions, advert_relay, arbiter, carry_over
 from .address_log import log_addresses
@@ -263,7 +264,9 @@ class Routers:
         self.repairs.repair_all()
         if plan.process.notify_states_on_reload:
             for router in self.routers.values():  # to the pipes only
-                self.notices.state(router.plan.name, router.machine.state.value, router.machine.priority)
+                is_unfit = self.continuity.is_notified_unfit(f"instance {router.plan.name}")
+                state = State.FAULT if is_unfit else router.machine.state
+                self.notices.state(router.plan.name, state.value, router.machine.priority)
 
     def _rename(self, names: Mapping[str, str]) -> None:
         """Rename the routers that continue. `names`: new name by old name."""
@@ -454,6 +457,7 @@ class Routers:
             self.primary_role.detect(name)
             if self.arbiter.set_tracked(name, priority):
                 self.arbiter.update(name)
+        self._notify_fitness_soon(name)
         self._report_standings_soon()
         causes = (*router.place.faults, *router.own_faults, *faults)
         self._raise_faults(router, causes)
@@ -749,9 +753,34 @@ class Routers:
                 return
         if not self.continuity.record_notice(f"instance {name}", name, notice):
             return
+        self._notify_fitness_soon(name)
         reason = router.reasons.became_master(router.machine.own) if notice is Notice.MASTER else ""
         state, source = router.machine.state.value, router.place.source
         self.notices.instance(router.plan, notice, state, notify.priority, source, reason)
+
+    def _notify_fitness_soon(self, name: str) -> None:
+        """Wait for the end of the present event, in which the instance and its group may still change their state."""
+        is_concerned = Reason.TRACKED_FAILS in self.arbiter.list_reasons(name)
+        if is_concerned or self.continuity.is_notified_unfit(f"instance {name}"):
+            self.loop.wake(("fitness", name), self.loop.now(), lambda _now: self._notify_fitness(name))
+
+    def _notify_fitness(self, name: str) -> None:
+        """Tell the scripts of a backup FAULT when its application has failed, and BACKUP when it has recovered.
+
+        With yield_on_failure it stays BACKUP, where keepalived has FAULT. A master that keeps the VIPs as the last
+        resort is told nothing, because notify_fault often stops the service that it still gives.
+        """
+        if name not in self.routers:
+            return
+        members, was_unfit = self._list_members(name), self.continuity.is_notified_unfit(f"instance {name}")
+        is_unfit = any(self.last_resort.is_unfit(member, was_unfit=was_unfit) for member in members)
+        notice = Notice.FAULT if is_unfit else Notice.BACKUP
+        for member in members:
+            if self.continuity.record_fitness(f"instance {member}", is_unfit=is_unfit):
+                self.notices.tell_instance(self.routers[member].plan, notice, self.routers[member].machine.priority)
+        for each in self.plan.groups:
+            if name in each.members and self.continuity.record_fitness(f"group {each.name}", is_unfit=is_unfit):
+                self.notices.tell_group(each, notice)
 
     def _run(self, job: Job) -> None:
         self._start_job(replace(job, secure=self.plan.process.script_security))

@@ -65,7 +65,9 @@ FIRES = {
             f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D1}}}': NEVER,
             f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D2}}}': "1x4000",
             f"lvs_agent_vrrp_standby{{{VI},{D2}}}": "1x4000",
+            f"lvs_agent_vrrp_unfit{{{VI},{D1}}}": NEVER,
         },
+        {f'lvs_agent_vrrp_state{{{VI},state="FAULT",{D1}}}': NEVER, f"lvs_agent_vrrp_unfit{{{VI},{D1}}}": "1x4000"},
     ),
     "LvsMastershipFlaps": (
         {f'lvs_agent_vrrp_events_total{{{VI},event="transitions",{D1}}}': "0+1x4000"},
@@ -210,7 +212,7 @@ def test_what_the_rules_say() -> None:
 )
 def test_each_alert_fires_when_it_should_and_only_then(tmp_path, alert) -> None:
     name = alert["alert"]
-    for number, (series, firing) in enumerate(zip(FIRES[name], (True, False))):
+    for number, (series, firing) in enumerate(zip(FIRES[name], (True, False, True))):
         rows = [{"series": key, "values": values} for key, values in series.items()]
         query = f'count(ALERTS{{alertname="{name}",alertstate="firing"}}) > 0 or vector(0)'
         expected = {"expr": query, "eval_time": "30h", "exp_samples": [{"labels": "{}", "value": 0}]}
