@@ -6,3 +6,10 @@ minor_changes:
   - >-
     doctor and the verdict report a stuck process or an unusable IPVS table under the code that ``status`` has for it.
     ``engine-stuck`` now means only that the agent does not respond. ``status`` reports ``checks-pending``, as the verdict does.
+  - >-
+    doctor and the verdict show each cause once, with all services and hosts that it hits. The verdict's ``two-holders`` is now
+    ``two-masters``, as in ``status``; ``lvs_ignore_findings`` and ``lvs-agent explain`` take both names.
+bugfixes:
+  - >-
+    verdict - it no longer counts a server as up that fails its check and is kept in service. For a service without servers it gives
+    the check's result and a remedy for that, and no longer advises starting a service that runs.

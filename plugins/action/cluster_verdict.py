@@ -208,7 +208,7 @@ def _judge(
             summary = judged.summarise_failure()
         elif judged.serves is False:
             warnings.append(judged.summarise_failure()[0])
-        lines += [*summary, *(line for problem in judged.problems for line in problem.render().splitlines())]
+        lines += [*summary, *(line for problem in judged.render_problems() for line in problem.splitlines())]
     return {
         "serves": bool(verdicts) and all(one.serves for one in verdicts.values()),
         "dark": [name for name, one in verdicts.items() if one.serves is False],

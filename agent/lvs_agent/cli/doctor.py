@@ -14,15 +14,16 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     director_checks,
     director_io,
     dns_servers,
-    engine_state,
     expectations,
-    facts_io,
     host_io,
+    snapshot,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import merge_causes
 
 from ..control import unix
+from ..monitoring import problems
 from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_findings, print_folded, read
 from .doctor_connections import list_hanging_connections
@@ -62,8 +63,8 @@ def main(arguments: list[str]) -> int:
         return ERRORS
     print_folded([each for each in config.findings if each.level == "warning" and each.code not in _HOST_FAULTS])
     try:
-        findings = examine_host(config, options.socket)
         status = _ask_status(options.socket)
+        findings = examine_host(config, status)
         findings, summary = add_measurements(config.document, status, findings)
     except host_io.ProbeError as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
@@ -73,41 +74,35 @@ def main(arguments: list[str]) -> int:
     if options.format == "json":
         print(json.dumps([finding.as_doctor_row() for finding in findings], indent=1))
     else:
-        print("\n".join(finding.name_subject().render() for finding in findings) or "no fault was found on this host")
+        causes = merge_causes(findings, problems.name_services(status) if status else {})
+        print("\n".join(finding.render() for finding in causes) or "no fault was found on this host")
         print("\n".join(summary))
     levels = {finding.level for finding in findings} - {NOTE}
     return ERRORS if ERROR in levels else WARNED if levels else OK
 
 
-def examine_host(config: Config, socket_path: str) -> list[Finding]:
-    """All findings, errors first. Raises host_io.ProbeError."""
+def examine_host(config: Config, status: Status | None) -> list[Finding]:
+    """All findings, errors first. status: the agent's, if it responds. Raises host_io.ProbeError."""
     expected = expectations.derive(config.document)
     if expected["namespace"] and host_io.run("ip", "netns", "identify") != f"{expected['namespace']}\n":
         raise host_io.ProbeError(
             f"the file has a namespace: run `ip netns exec {expected['namespace']} lvs-agent doctor`"
         )
-    if any("dns_pool" in service for service in expected["services"]):
-        expected = dns_servers.add_servers(expected, dns_servers.read_servers(expected, _ask_status(socket_path)))
-    facts = facts_io.collect_facts(expected, host_io.read_links())
-    findings = director_checks.check_director(expected, facts)
-    findings += director_checks.check_service_addresses(expected, facts.links, host_io.read_local_networks())
-    findings += [
+    expected = dns_servers.add_servers(expected, dns_servers.read_servers(expected, status))
+    # Outside its unit an agent is recognised by its children, which a file need not start.
+    engine = director_io.find_engine() or ("agent" if status else "")
+    host = director_io.take_snapshot(expected, host_io.read_links(), engine, status)
+    own = list(director_checks.check_service_addresses(expected, host.facts.links, host_io.read_local_networks()))
+    own += [
         make_finding(finding.code, "", f"{finding.file}:{finding.line}: {finding.message}")
         for finding in config.findings
         if finding.code in _HOST_FAULTS
     ]
-    findings += apply_rules(config.document, expected, facts)
-    findings += check_compiled(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
-    status = _ask_status(socket_path) if "lvs-agent" in facts.engines or not facts.engines else None
-    # Outside its unit an agent is recognised by these children, which a file need not start.
-    is_idle = status is not None and not {"vrrp", "checker"} & set(status["processes"])
-    if "lvs-agent" in facts.engines or is_idle:
-        findings += engine_state.drop_confirmed(engine_state.list_problems(status), findings)
-    elif "keepalived" in facts.engines:
-        findings += director_io.check_keepalived(expected)
-    elif not facts.engines:
-        findings.append(make_finding("no-engine", "", "neither lvs-agent nor keepalived runs"))
-    return sorted(findings, key=lambda finding: finding.level != ERROR)
+    own += apply_rules(config.document, expected, host.facts)
+    own += check_compiled(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
+    if not engine and not host.facts.engines:
+        own.append(make_finding("no-engine", "", "neither lvs-agent nor keepalived runs"))
+    return sorted(snapshot.list_findings(expected, host, own), key=lambda finding: finding.level != ERROR)
 
 
 def check_compiled(program: str) -> list[Finding]:

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health import (
-    director_io,
     file_rules,
     server_checks,
     server_io,
@@ -35,11 +34,7 @@ def apply_rules(document: model.Document, expected: Requirements, facts: Facts) 
     findings = [*file_rules.check_accept_mode(document), *_check_routes(expected)]
     if methods := file_rules.list_local_methods(document, list_addresses(facts.links)):
         findings += _check_local_node(document, methods, has_keepalived="keepalived" in facts.engines)
-    findings += _check_own_servers(expected, facts)
-    for program, engine in director_io.ENGINE_PROGRAMS.items():
-        if program in facts.engines:
-            findings += director_io.check_boot(engine)
-    return findings
+    return [*findings, *_check_own_servers(expected, facts)]
 
 
 def _check_local_node(document: model.Document, methods: set[str], *, has_keepalived: bool) -> list[Finding]:

@@ -38,12 +38,13 @@ from . import (
     ruleset,
     server_checks,
 )
-from .records import WARNING, Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
+from .records import DRAINED, Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
+from .snapshot import Snapshot, list_findings
 
 if TYPE_CHECKING:
     from ..service_key import ServiceKey
     from ..status_types import Status
-    from .records import DirectorReport, Instance, Link, Neighbours, Requirements, Service
+    from .records import DirectorReport, Link, Neighbours, Requirements, Service
 
 LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 1.2, 5.0
 """Seconds. Before a new VIP or VRID, there is time to hear each router that has the default interval."""
@@ -75,7 +76,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     words = {line.split()[0].partition("/")[0] for line in _read_lines(options.path)}
     virtual = [item["address"] for router in expected["routers"] for item in router["addresses"]]
     configured = [address for address in virtual if address in words]
-    engine = next((ENGINE_PROGRAMS[name] for name in facts_io.list_engines() if name in ENGINE_PROGRAMS), "")
+    engine = find_engine()
     text = read_text(options.path)
     vrids = facts_io.parse_vrids(text) if engine else {}
     new = (set(virtual) - set(configured)) | _list_renumbered(expected, vrids)
@@ -84,20 +85,16 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     from_dns = dns_servers.read_servers(expected, status)
     new_servers = present_file.list_new_servers(expected["services"], text)
     expected = dns_servers.add_servers(expected, from_dns)
-    facts = facts_io.collect_facts(expected, links)
-    instances, of_engine = _read_engine(engine, expected, status)
-    of_host = director_checks.check_director(expected, facts)
-    findings = list(engine_state.adapt_to_verdict(engine_state.drop_confirmed(of_engine, of_host), status))
     table, reasons = (
         _examine_servers(expected, table, engine_state.explain_servers(status or {})) if engine else (table, {})
     )
-    findings += of_host
+    snapshot = take_snapshot(expected, links, engine, status)
+    facts = snapshot.facts
+    findings = list(engine_state.rename_services(list_findings(expected, snapshot), status))
     findings += _check_ports(expected, options.ports, facts)
     digest = file_io.digest(file_io.content(options.path) or b"")
     revision, file_findings = _read_revision(options.path, digest)
     findings += file_findings
-    if engine:
-        findings += check_boot(engine)
     is_floating = all(service["address"] in virtual for service in expected["services"])
     return links, {
         "engine": engine,
@@ -108,9 +105,10 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "vrids": vrids,
         "local": [] if is_floating else host_io.read_local_networks(),
         "announced": _list_announced() if expected["routed"] and engine_state.reaches_routers(status) else [],
-        "instances": instances,
+        "instances": snapshot.instances,
         "table": table,
         "reasons": reasons,
+        "kept": engine_state.list_kept(status),
         "overrides": engine_state.list_overrides(status or {}),
         "neighbours": neighbours,
         "masquerades": _may_masquerade(facts),
@@ -125,6 +123,22 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "new_servers": new_servers,
         "findings": findings,
     }
+
+
+def find_engine() -> str:
+    """Return the engine that runs, or ''."""
+    return next((ENGINE_PROGRAMS[name] for name in facts_io.list_engines() if name in ENGINE_PROGRAMS), "")
+
+
+def take_snapshot(expected: Requirements, links: dict[str, Link], engine: str, status: Status | None) -> Snapshot:
+    """Read this director. status: the agent's, if that is its engine and responds. Raises host_io.ProbeError."""
+    instances, unusable = engine_state.parse_status(status or {}, expected["routers"]), {}
+    if engine == "keepalived" and expected["routers"]:
+        state = keepalived_io.read_unit_state(host_io.run)
+        instances = engine_state.convert_keepalived_state(state, expected["routers"])
+        unusable = {name: path for name, path in expected["scripts"].items() if not os.access(path, os.X_OK)}
+    facts, of_unit = facts_io.collect_facts(expected, links), check_boot(engine) if engine else []
+    return Snapshot(facts, engine, status, instances, _read_weights(expected), unusable, of_unit)
 
 
 def _list_renumbered(expected: Requirements, vrids: Mapping[str, int]) -> set[str]:
@@ -178,13 +192,13 @@ def _read_revision(path: str, digest: str) -> tuple[str, list[Finding]]:
     revision, _space, confirmed = read_text(REVISION_FILE).partition(" ")
     if os.path.exists(UNDO_SCRIPT):
         cause = "a change is not confirmed, and will be reverted unless a play finishes it"
-        return revision, [Finding(WARNING, "change-pending", cause, "run lvs.cluster.site")]
+        return revision, [make_finding("change-pending", "", cause)]
     if revision and not os.path.exists(path):
         cause = f"{path} is missing, so the engine cannot reload or start"
-        return "", [Finding(WARNING, "file-edited", cause, "run lvs.cluster.site, which writes it again")]
+        return "", [make_finding("file-edited", "", cause, "run lvs.cluster.site, which writes it again")]
     if revision and digest != file_io.stretch(confirmed):
         cause = f"{path} was changed after revision {revision}, and the next play will overwrite it"
-        return "", [Finding(WARNING, "file-edited", cause, "put the change into the cluster configuration, or drop it")]
+        return "", [make_finding("file-edited", "", cause)]
     return revision, []
 
 
@@ -299,36 +313,6 @@ def _read_status(*, wait: bool) -> Status | None:
         time.sleep(POLL_INTERVAL)
 
 
-def check_keepalived(expected: Requirements) -> list[Finding]:
-    """Return for `doctor` the faults of keepalived that the agent would report about itself."""
-    instances, findings = _read_engine("keepalived", expected, None)
-    for name, instance in instances.items():
-        if instance["state"] == "FAULT":
-            reasons = ", ".join(instance["faults"]) or "see its log"
-            findings.append(make_finding("vrrp-fault", name, f"{name} is in FAULT: {reasons}"))
-    table = _read_weights(expected)
-    for service in expected["services"]:
-        weights = (server_checks.find_weight(table, service, real) for real in service["servers"] if not real["sorry"])
-        if not service["suspended"] and not any(weights):
-            findings.append(make_finding("no-server", service["name"], "no real server gets clients"))
-    return findings
-
-
-def _read_engine(
-    engine: str, expected: Requirements, status: Status | None
-) -> tuple[dict[str, Instance], list[Finding]]:
-    """(the virtual routers, findings about the engine). status: the agent's, if it answers."""
-    if engine == "keepalived" and expected["routers"]:
-        state = keepalived_io.read_unit_state(host_io.run)
-        unusable = {name: path for name, path in expected["scripts"].items() if not os.access(path, os.X_OK)}
-        findings = engine_state.check_scripts(expected["routers"], unusable)
-        return engine_state.convert_keepalived_state(state, expected["routers"]), findings
-    if engine != "agent":
-        return {}, []
-    instances = engine_state.parse_status(status or {}, expected["routers"])
-    return instances, engine_state.list_problems(status)
-
-
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
     """Findings about the ports of the addresses on which this host serves by itself."""
     floating = list(list_floating_ports(expected, ports))
@@ -386,7 +370,9 @@ def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], mess
         error = errors.get((server["address"], server["check_port"]))
         endpoint = format_endpoint(server["address"], server["port"])
         message = messages.get(endpoint) or messages.get(server["address"])  # the servers of a group have no port
-        reason = f"port {server['check_port']}: {error}" if error else "" if is_up else message
+        reason = f"port {server['check_port']}: {error}" if error else ""
+        if not is_up and message and (message != DRAINED or not error):
+            reason = message  # what the check has seen, as in the status
         if reason:
             reasons[str(Member(name, endpoint))] = reason
     return reasons

@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..check_name import name_check
-from ..problems.catalogue import look_up
-from ..problems.declaration import Source
-from ..problems.finding import lower_to_warning, make_finding, split_status_rows
+from ..problems.finding import make_finding, split_status_rows
 from ..service_key import ServerKey, ServiceKey
 from ..text import printable
-from .records import WARNING, Finding, name_service
+from .records import DRAINED, Finding, name_service
 
 if TYPE_CHECKING:
     from ..engine import keepalived_io
@@ -54,32 +52,29 @@ def list_problems(status: Status | None) -> list[Finding]:
     return split_status_rows(status.get("problems", ()))
 
 
-def drop_confirmed(of_engine: Sequence[Finding], of_host: Sequence[Finding]) -> list[Finding]:
-    """Return the engine's findings without those that the examination of the host has too, at the same level.
-
-    The examination names every affected service, where the agent names a setting, so subjects are not compared.
-    """
-    confirmed = {(finding.code, finding.level) for finding in of_host}
-    return [finding for finding in of_engine if (finding.code, finding.level) not in confirmed]
-
-
-def adapt_to_verdict(of_engine: Sequence[Finding], status: Status | None) -> Iterator[Finding]:
-    """List the engine's findings with the verdict's levels and names of services.
-
-    A fault that the examination of the host looks for, and has not confirmed, is no proof that clients fail.
-    """
+def _name_services(status: Status | None) -> dict[str, str]:
+    """Return the name that reports have for each of the agent's services."""
     checker = status.get("checker") if status else None
-    keys = {service["name"]: service.get("key") for service in checker["services"]} if checker else {}
-    for finding in of_engine:
-        declared = look_up(finding.code)
-        if declared.not_in_verdict:
-            continue
-        is_outage = declared.fails_clients and Source.HOST not in declared.sources
-        adapted = finding if is_outage else lower_to_warning(finding)
-        if key := keys.get(finding.subject):
-            name = name_service(ServiceKey.parse(key))
-            adapted = adapted._replace(subject=name, cause=finding.cause.replace(finding.subject, name, 1))
-        yield adapted
+    services = checker["services"] if checker else []
+    return {row["name"]: name_service(ServiceKey.parse(row["key"])) for row in services if "key" in row}
+
+
+def rename_services(findings: Iterable[Finding], status: Status | None) -> Iterator[Finding]:
+    """List the findings with the names that reports have for the agent's services."""
+    names = _name_services(status)
+    for finding in findings:
+        name = names.get(finding.subject, finding.subject)
+        yield finding._replace(subject=name, cause=finding.cause.replace(finding.subject, name, 1))
+
+
+def list_kept(status: Status | None) -> dict[str, list[str]]:
+    """Return by service the addresses of the servers that are down, and get clients all the same."""
+    checker, names = status.get("checker") if status else None, _name_services(status)
+    return {
+        names[row["name"]]: [ServerKey.parse(server["name"]).address for server in row["servers"] if server["held"]]
+        for row in (checker["services"] if checker else ())
+        if row["name"] in names
+    }
 
 
 def reaches_routers(status: Status | None) -> bool:
@@ -101,17 +96,6 @@ def list_overrides(status: Mapping[str, Any]) -> list[str] | None:
     return drains + [f"weight {row['weight']} of {row['server']}" for row in checker.get("weights") or ()]
 
 
-def check_scripts(routers: Sequence[Router], unusable: Mapping[str, str]) -> list[Finding]:
-    """Findings about the scripts that keepalived has stopped tracking. unusable: their programs, by name."""
-    remedy = "correct the path, or restore the file and reload keepalived; until then the script is not tracked"
-    return [
-        Finding(WARNING, "tracked-unchecked", f"{one['name']} tracks script {name}, but {path} cannot be run", remedy)
-        for one in routers
-        for name, path in unusable.items()
-        if f"script {name}" in one["trackers"]
-    ]
-
-
 def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
     """Why the agent gives a server no clients, by its address and port. Servers without such a reason are left out."""
     checker, reasons = status.get("checker") or {}, {}
@@ -126,7 +110,7 @@ def explain_servers(status: Mapping[str, Any]) -> dict[str, str]:
         if failed:
             reasons[key.endpoint] = printable(failed[0])
         elif drained & {key.address, key.endpoint}:
-            reasons.setdefault(key.endpoint, "drained")
+            reasons.setdefault(key.endpoint, DRAINED)
     return reasons
 
 

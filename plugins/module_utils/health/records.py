@@ -18,6 +18,8 @@ from ..service_key import ServiceKey
 ERROR, WARNING = declaration.ERROR, declaration.WARNING
 Finding = finding.Finding
 MASQUERADE = "masquerade"
+DRAINED = "drained"
+"""The reason of a server that passes its checks, and gets no clients."""
 RP_FILTER = "net/ipv4/conf/{}/rp_filter"
 
 
@@ -268,6 +270,8 @@ class _OptionalReport(TypedDict, total=False):
     """Those of the running file, by VIP."""
     inherited: list[str]
     """The causes of the findings about a missing interface, address or unit that its present file names too."""
+    kept: dict[str, list[str]]
+    """By service, the addresses of the servers that fail their checks and are kept in service."""
     new_servers: list[str]
     """The servers that its present file lacks, as `str(Member)`."""
 

@@ -98,7 +98,7 @@ CODES = (
         Source.PLAY,
         "A server accepts no connection and still gets clients 15 s later. This is an "
         "error if it concerns the port that clients use.",
-        "start or drain that server; with a shorter delay_loop its check takes it out sooner",
+        "repair or drain that server; with a shorter delay_loop its check takes it out sooner",
     ),
     Code(
         "backup-pool-serves",

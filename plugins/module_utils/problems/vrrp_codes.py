@@ -15,6 +15,7 @@ CODES = (
         "Split brain: several directors are master of one VIP, because adverts are lost or discarded.",
         "let IP protocol 112 pass between the directors, and compare their files; `lvs-agent segment` shows more",
         aliases=("two-holders", "split-brain"),
+        covered_by=("vrrp-adverts-dropped", "vrrp-adverts-discarded"),
         patience=2.0,  # a planned takeover ends sooner
         ends_with_election=True,
     ),

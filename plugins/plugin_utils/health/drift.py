@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import WARNING, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import services
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ def _compare_revisions(survey: Survey) -> Iterator[Finding]:
     if len(set(revisions.values())) > 1:
         listed = ", ".join(f"{host} {revision}" for host, revision in revisions.items())
         cause = f"the directors run different revisions: {listed}"
-        yield Finding(WARNING, "revisions-differ", cause, "run lvs.cluster.site for all directors")
+        yield make_finding("revisions-differ", "", cause)
 
 
 def _compare_overrides(survey: Survey) -> Iterator[Finding]:
@@ -36,10 +36,7 @@ def _compare_overrides(survey: Survey) -> Iterator[Finding]:
     for host, overrides in stored.items():
         if missing := sorted(every.difference(overrides)):
             cause = f"it lacks what is set on another director: {services.join_names(missing)}"
-            remedy = (
-                "run lvs.cluster.site for all directors, or lvs.cluster.drain or lvs.cluster.weight for that server"
-            )
-            yield Finding(WARNING, "overrides-differ", cause, remedy).on(host)
+            yield make_finding("overrides-differ", "", cause, host=host)
 
 
 def _compare_files(survey: Survey) -> Iterator[Finding]:
@@ -47,5 +44,4 @@ def _compare_files(survey: Survey) -> Iterator[Finding]:
     for host, report in survey.directors.items():
         if report["revision"] and host in survey.digests and report["digest"] != survey.digests[host]:
             cause = f"it runs revision {report['revision']}, whose file is not that of the cluster configuration"
-            remedy = "after a rollback, restore the configuration of that revision; otherwise run lvs.cluster.site"
-            yield Finding(WARNING, "not-applied", cause, remedy).on(host)
+            yield make_finding("not-applied", "", cause, host=host)

@@ -23,6 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    DRAINED,
     Finding,
     Member,
     format_endpoint,
@@ -34,7 +35,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks i
     is_within,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
-from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import DRAINED, is_checked_like_clients
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import is_checked_like_clients
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import reaches_every_server
 
 if TYPE_CHECKING:

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import (
     DIRECTOR,
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Owner, Survey
 
 _ADD_OR_STOP = "add that host to the directors, or stop its engine"
+_SPLIT_BRAIN = ("two-masters", *look_up("two-masters").covered_by)
 
 
 class Holding(NamedTuple):
@@ -108,7 +111,7 @@ def _check_split_brain(
         if reported := _list_reported_causes(survey, router):
             cause = f"{' and '.join(masters)} each hold {address}; {reported[0]}"
         remedy = f"ansible-playbook -i INVENTORY lvs.cluster.segment -e segment_address={address}"
-        yield Finding(ERROR, "two-holders", cause, remedy, router["name"])
+        yield make_finding("two-masters", router["name"], cause, remedy)
     known = {link["mac"] for host in survey.directors for link in survey.reports[host]["links"].values()}
     for owner in others:
         if owner.kind == ROUTER and owner.name not in known and not _is_virtual(owner):
@@ -123,7 +126,7 @@ def _list_reported_causes(survey: Survey, router: Router) -> list[str]:
     causes = []
     for host, report in survey.directors.items():
         for finding in survey.list_findings(report["findings"]):
-            if finding.code == "two-masters" and finding.subject == router["name"]:
+            if finding.code in _SPLIT_BRAIN and finding.subject == router["name"]:
                 causes.append(f"{host} reports: {finding.cause}")
     return causes
 
@@ -170,8 +173,7 @@ def _check_backups(states: Mapping[str, str], routers: Mapping[str, Router]) -> 
     for host, state in states.items():
         if state:
             cause = f"cannot take over {routers[host]['name']}: it {state}"
-            remedy = "`lvs-agent status` or the engine's journal there has the details"
-            yield Finding(WARNING, "no-backup", cause, remedy, routers[host]["name"]).on(host)
+            yield make_finding("no-backup", routers[host]["name"], cause, host=host)
 
 
 def _is_sole_holder(survey: Survey, host: str, address: str, holders: list[str]) -> bool:
@@ -204,8 +206,7 @@ def _check_owners(address: str, owners: list[Owner], *, is_conflict: bool) -> It
     for owner in owners:
         if owner.kind == SERVER:
             cause = f"this real server answers ARP for {address}, so clients bypass the director"
-            remedy = "run lvs.cluster.site, which sets arp_ignore and arp_announce"
-            yield Finding(ERROR, "answers-for-vip", cause, remedy).on(owner.name)
+            yield make_finding("answers-for-vip", "", cause, host=owner.name)
         elif owner.kind == STRANGER and is_conflict:
             cause = f"{owner.name}, which is not a director, answers for {address}"
             yield Finding(ERROR, "address-in-use", cause, "remove the address from that host")
@@ -222,7 +223,5 @@ def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> 
         is_last_resort = report["instances"][router["name"]]["priority"] == 1
         is_dark = (is_last_resort or len(failed) == len(router["trackers"])) and not survey.expected[host]["services"]
         cause = f"it holds {router['name']} although its tracked {' and '.join(failed)} fails"
-        finding = Finding(
-            ERROR if is_dark else WARNING, "tracker-down", cause, "start or repair what is tracked", router["name"]
-        )
-        yield finding.on(host)
+        finding = make_finding("tracker-down", router["name"], cause, host=host)
+        yield finding if is_dark else finding._replace(level=WARNING)

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+    DRAINED,
     ERROR,
     MASQUERADE,
     WARNING,
@@ -17,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     list_addresses,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import return_path
 
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 MAX_NAMES = 6
-DRAINED = "drained"
 Paths = dict[tuple[str, str], tuple[str, "Path"]]
 """The host and its report, by service and server."""
 
@@ -45,12 +45,14 @@ class Pool(NamedTuple):
     active: the pool that gets the clients, primary or backup.
     idle: the other pool.
     failures: why a server gets no clients, by its address and port.
+    kept: those of `active` that fail their checks and accept connections, and that get clients all the same.
     """
 
     director: str
     active: list[Server]
     idle: list[Server]
     failures: dict[str, str]
+    kept: list[Server]
 
     def list_up(self, servers: list[Server]) -> list[Server]:
         """List those of `servers` that are neither down nor drained."""
@@ -127,7 +129,11 @@ def judge_service(
 def _read_pool(survey: Survey, director: str, service: Service, paths: Paths) -> Pool:
     active = _find_serving_pool(survey, director, service)
     idle = _exclude([server for server in service["servers"] if not server["sorry"]], active)
-    return Pool(director, active, idle, _list_failures(survey, director, service, paths))
+    failures, held = _list_failures(survey, director, service, paths), survey.directors[director].get("kept", {})
+    kept = [
+        one for one in active if one["address"] in held.get(service["name"], ()) and _name_server(one) not in failures
+    ]
+    return Pool(director, active, idle, failures, kept)
 
 
 def _exclude(servers: list[Server], others: list[Server]) -> list[Server]:
@@ -142,7 +148,7 @@ def _runs_checks(survey: Survey, service: Service) -> bool:
 
 def _count_servers(pool: Pool, *, has_clients: bool) -> str:
     kind = "BACKUP servers" if any(server["backup"] for server in pool.active) else "servers"
-    text = f"{len(pool.list_up(pool.active))} of {len(pool.active)} {kind} up"
+    text = f"{len(pool.list_up(pool.active)) - len(pool.kept)} of {len(pool.active)} {kind} up"
     return text if has_clients else f"{text} at {pool.director}, which gets no clients"
 
 
@@ -166,26 +172,36 @@ def _describe_unused(service: Service, pool: Pool, paths: Paths) -> Iterator[str
     failures = _name_failures(service, pool, paths)
     if down := [f"{name} ({reason})" for name, reason in failures if reason != DRAINED]:
         yield f"down: {join_names(down)}"
+    if pool.kept:
+        yield f"down, but kept in service: {join_names([_find_title(service, server, paths) for server in pool.kept])}"
     if drained := [name for name, reason in failures if reason == DRAINED]:
         yield f"drained: {join_names(drained)}"
 
 
 def _explain_outage(survey: Survey, service: Service, pool: Pool, paths: Paths) -> Finding:
-    """Say why a service has no server, and how to get one back."""
-    table = survey.directors[pool.director]["table"]
-    has_sorry = any(server["sorry"] and find_weight(table, service, server) for server in service["servers"])
-    reasons = join_names([f"{name} ({reason})" for name, reason in _name_failures(service, pool, paths)])
-    cause = (
-        f"{service['name']} has {'only its sorry server' if has_sorry else 'no server'}: {reasons or 'none is listed'}"
-    )
+    """Say why a service has no server, and how to get one back. A server's own report knows more than a check."""
+    name, report = service["name"], survey.directors[pool.director]
+    down = [paths.get((name, server)) for server, reason in pool.failures.items() if reason != DRAINED]
+    findings = [finding for known in down if known for finding in survey.list_findings(known[1]["findings"])]
+    errors = [finding for finding in findings if finding.level == ERROR]
+    for finding in survey.list_findings(report["findings"]):
+        if (finding.code, finding.subject) == ("all-servers-down", name) and not errors:
+            return make_finding("no-server", name, finding.cause, finding.remedy, host=pool.director)
+
     drained = [server["address"] for server in service["servers"] if pool.failures.get(_name_server(server)) == DRAINED]
-    down = [(service["name"], server) for server, reason in pool.failures.items() if reason != DRAINED]
     remedies = []
     if drained:
         remedies.append(f"end the drain: run lvs.cluster.drain -e drain_server={drained[0]} -e drain_state=serving")
-    if down or not drained:
-        remedies.append(_suggest_repair(survey, [paths[key][1] for key in down if key in paths]))
-    return Finding(ERROR, "no-server", cause, "; or ".join(remedies), service["name"]).on(pool.director)
+    if closed := [finding for finding in errors if finding.code == "port-closed"]:
+        remedies.append(f"set lvs_open_ports: true; or on the real servers: {closed[0].remedy}")
+    elif errors:
+        remedies.append(errors[0].remedy)
+    elif down or not drained:
+        remedies.append("repair the real servers, or correct their check; the engine's journal has its results")
+    has_sorry = any(server["sorry"] and find_weight(report["table"], service, server) for server in service["servers"])
+    reasons = join_names([f"{title} ({reason})" for title, reason in _name_failures(service, pool, paths)])
+    cause = f"{name}: {'only its sorry server' if has_sorry else 'no server'} serves: {reasons or 'none is listed'}"
+    return make_finding("no-server", name, cause, "; or ".join(remedies), host=pool.director)
 
 
 def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> list[Server]:
@@ -213,16 +229,7 @@ def _list_dead_servers(survey: Survey, director: str, service: Service, down: Ma
             level = ERROR if is_checked_like_clients(service, server) else WARNING
             title = f"{printable(server.get('label', ''))} {name}".lstrip()
             cause = f"{service['name']} still sends clients to {title} ({down[name]})"
-            remedy = "start or drain that server; with a shorter delay_loop its check takes it out sooner"
-            yield Finding(level, "dead-server", cause, remedy).on(director)
-
-
-def _suggest_repair(survey: Survey, reports: Sequence[Path]) -> str:
-    """The remedy for a service without servers, from what these have reported."""
-    for finding in (one for report in reports for one in survey.list_findings(report["findings"])):
-        if finding.code == "port-closed":
-            return f"set lvs_open_ports: true; or on the real servers: {finding.remedy}"
-    return "start the service on the real servers and let directors and clients reach its port, or correct its check"
+            yield make_finding("dead-server", service["name"], cause, host=director)._replace(level=level)
 
 
 def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[Server]:

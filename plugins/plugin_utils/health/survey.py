@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_servers, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
 
@@ -67,7 +68,8 @@ class Survey:
     def __init__(
         self, name: str, description: Description, reports: Mapping[str, Report], ignored: Collection[str] = ()
     ) -> None:
-        self.name, self.reports, self.ignored = name, reports, ignored
+        self.name, self.reports = name, reports
+        self.ignored = [*ignored, *(look_up(code).name for code in ignored)]
         self.expected, self.addresses = description["directors"], description["addresses"]
         self.digests = description.get("digests", {})
         self.is_short = "derived_vrids" in description

@@ -16,7 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import Source
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, drop_covered
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, drop_covered, merge_causes
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import drift, holders, measured, services
 
@@ -49,9 +49,13 @@ class Verdict(NamedTuple):
     extent: str = ""
     """The line that says how many services serve, if only some do."""
 
+    def render_problems(self) -> list[str]:
+        """Format each cause once, with all services and hosts that it hits."""
+        return [problem.render() for problem in merge_causes(self.problems)]
+
     def summarise_failure(self) -> list[str]:
         """Return the lines with the first problem and the extent in the headline. Some programs show only that."""
-        headline = f"{self.lines[0]}: {self.problems[0].render().splitlines()[0]}"
+        headline = f"{self.lines[0]}: {self.render_problems()[0].splitlines()[0]}"
         if self.extent:
             headline += f" ({self.extent})"
         return [headline, *(line for line in self.lines[1:] if line != self.extent)]
@@ -208,7 +212,7 @@ def _judge_services(
         if masters and service["address"] not in held:
             line += f" at {services.join_names(masters)}"
         line += ": REQUESTS FAIL; " if fails else ": "
-        if _select_errors(_list_own_findings(survey, masters, name)):
+        if _is_blocked(survey, masters, name):
             line += "BLOCKED on the director; "
         health[name] = ServiceHealth(service, masters, evidence, [*unheld, *result.problems])
         results.append(result._replace(text=line + result.text))
@@ -237,13 +241,14 @@ def _judge_floating_ports(
     return health
 
 
-def _list_own_findings(survey: Survey, masters: list[str], subject: str) -> list[Finding]:
-    """Return what these directors report about a service or a VIP."""
-    problems = []
-    for host in masters:
-        findings = survey.list_findings(survey.directors[host]["findings"])
-        problems += [finding.name_subject().on(host) for finding in findings if finding.subject == subject]
-    return problems
+def _is_blocked(survey: Survey, masters: list[str], service: str) -> bool:
+    """Return whether one of these directors reports a fault of its own that fails the clients of a service."""
+    findings = (finding for host in masters for finding in survey.list_findings(survey.directors[host]["findings"]))
+    return any(finding.subject == service and _proves_outage(finding) for finding in findings)
+
+
+def _proves_outage(finding: Finding) -> bool:
+    return finding.level == ERROR and look_up(finding.code).fails_clients
 
 
 def _add_problems(
@@ -255,16 +260,17 @@ def _add_problems(
 ) -> ServiceHealth:
     """Add to the problems of a service's servers those of its VIP, of its masters and of the probe."""
     address = health.service["address"] if health.service else survey.measurements[name][0][1]["address"]
-    own = _list_own_findings(survey, health.masters, name if health.service else address)
-    causes = {(finding.host, finding.cause) for finding in own}
-    problems = list(health.problems)
-    problems += [problem for problem in director_problems if (problem.host, problem.cause) in causes]
+    subject = name if health.service else address
+    problems = [*health.problems]
+    problems += [one for one in director_problems if one.host in health.masters and one.subject == subject]
     of_address = holdings[address].problems if address in holdings else []
     if not health.masters:
         problems += of_address
     errors = [problem for problem in (*problems, *of_address) if problem.level == ERROR]
     is_explained = any(finding.code not in survey.ignored for finding in errors)
     problems += measured.list_problems(name, health.evidence, is_explained=is_explained)
+    # The findings of the probe and of real servers name their service only in the cause.
+    problems = [one._replace(subject=name) if one.cause.startswith(f"{name}: ") else one for one in problems]
     return health._replace(problems=[problem for problem in problems if problem.code not in survey.ignored])
 
 
@@ -273,11 +279,13 @@ def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) ->
     for host, report in survey.directors.items():
         is_active = any(host in each for each in serving.values())
         for finding in survey.list_findings(report["findings"]):
+            if look_up(finding.code).not_in_verdict:
+                continue
             is_affected = host in serving.get(finding.subject, ()) if finding.subject else is_active
             is_standby = not is_affected and finding.subject in serving
             if is_standby and finding.code in ("no-listener", "bound-elsewhere", "outside-network"):
                 continue  # a service may start with the address, and the holder reports its network
-            level = finding.level if is_affected and look_up(finding.code).fails_clients else WARNING
+            level = ERROR if is_affected and _proves_outage(finding) else WARNING
             yield finding.name_subject()._replace(level=level).on(host)
 
 

@@ -101,10 +101,10 @@ class Trial:
         measurements = self._network.hosts[CLIENT].call(partial(client_io.measure, cluster.targets))
         failures += [f"{one['service']}: {one['detail']}" for one in measurements if one["result"] != SERVED]
         judged = self._judge(measurements)
-        lines = [*(problem.render() for problem in judged.problems), *judged.lines[1:]]
+        lines = [*judged.render_problems(), *judged.lines[1:]]
         if failures or judged.serves is False:
             raise SandboxError("\n".join([f"{self._step}:", *failures, *lines]))
-        report(Event.DETAIL, *(problem.render() for problem in judged.problems))
+        report(Event.DETAIL, *judged.render_problems())
 
     def _kill_servers(self) -> None:
         """Each service loses a server that the client uses, because a persistent client would not notice another."""
@@ -276,7 +276,7 @@ class Trial:
         for name, host in self._directors.items():
             lines = host.read(director_io.LOG).splitlines()[-_LOG_LINES:]
             report(Event.DETAIL, *(f"log of {name}: {line}" for line in lines))
-        causes = [*self._cluster.list_further_causes(), *(problem.render() for problem in judged.problems)]
+        causes = [*self._cluster.list_further_causes(), *judged.render_problems()]
         return SandboxError("\n".join([f"{self._step}:", *failures, *causes, *judged.lines[1:]]))
 
     def _judge(self, measurements: list[Measurement]) -> verdict.Verdict:

@@ -149,7 +149,8 @@ def test_a_service_with_only_drained_servers_is_a_problem(pair) -> None:
     """As when the last server that is not drained fails. It follows the test above, which sets the folder."""
 
     def subjects() -> list:
-        return [one["subject"] for one in pair.status("d1")["problems"] if one["code"] == "all-servers-drained"]
+        rows = [row for row in pair.status("d1")["problems"] if row["code"] == "all-servers-drained"]
+        return [subject for row in rows for subject in row["subjects"]]
 
     files = [pair.directors["d1"].folder / "maintenance" / f"{server}:8080" for server in (RS1, "192.168.140.139")]
     files[0].write_text("")

@@ -50,7 +50,8 @@ def set_port(director, *words: str) -> None:
 
 def list_split(director, words: str = "") -> frozenset[str]:
     rows = director.ask()["problems"]
-    return frozenset(row["subject"] for row in rows if row["code"] == "two-masters" and words in row["text"])
+    rows = [row for row in rows if row["code"] == "two-masters" and words in row["text"]]
+    return frozenset(subject for row in rows for subject in row["subjects"])
 
 
 def run_command(director, *words: str) -> str:
@@ -99,7 +100,7 @@ def test_the_peer_link_carries_the_adverts_of_all_kinds_that_clients_can_resolve
 
 def list_relayed(director) -> dict[str, str]:
     status = director.ask()
-    names = [row["subject"] for row in status["problems"] if row["code"] == "adverts-relayed"]
+    names = [name for row in status["problems"] if row["code"] == "adverts-relayed" for name in row["subjects"]]
     return {name: status["vrrp"]["instances"][name]["state"] for name in names}
 
 

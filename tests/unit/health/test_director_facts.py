@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     engine_state,
     forwarding_io,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.health.snapshot import list_findings
 
 from lvs_agent.checker_process import bird_io, host_settings_io
 from lvs_agent.cli import status_text
@@ -27,6 +28,7 @@ from lvs_agent.monitoring.page import directors
 from lvs_agent.plan import checks
 
 from .clusters import ADDRESSES, SCRIPT, TRACKING, VIP, expect, links, router, service
+from .test_host_checks import HEALTHY
 
 DUMP = pathlib.Path(__file__).parents[2] / "vectors/dumps/keepalived-2.2.7/keepalived.data"
 
@@ -153,5 +155,9 @@ def test_doctor_sees_a_keepalived_in_fault_and_without_servers(monkeypatch):
     state = keepalived_io.State({"V": "FAULT"}, {}, {"primary": False}, {})
     monkeypatch.setattr(keepalived_io, "read_unit_state", lambda _run: state)
     monkeypatch.setattr(director_io, "_read_weights", lambda _expected: {})
-    fault, outage = director_io.check_keepalived(expect(SCRIPT + router(TRACKING) + service()))
+    monkeypatch.setattr(director_io, "check_boot", lambda _engine: [])
+    monkeypatch.setattr(director_io.facts_io, "collect_facts", lambda *_host: HEALTHY)
+    expected = expect(SCRIPT.replace("/bin/true", "/no/such") + router(TRACKING) + service())
+    unchecked, fault, outage = list_findings(expected, director_io.take_snapshot(expected, {}, "keepalived", None))
+    assert unchecked.code == "tracked-unchecked"
     assert (fault[:3], outage[:2]) == (("error", "vrrp-fault", "V is in FAULT: script primary"), ("error", "no-server"))

@@ -23,6 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     check_director,
     check_service_addresses,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.health.snapshot import list_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 
@@ -197,7 +198,10 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
 def test_a_script_that_keepalived_cannot_run_is_reported(monkeypatch, program, tracking, codes):
     monkeypatch.setattr(host_io, "run", lambda *_command: "")
     expected = expect(SCRIPT.replace("/bin/true", program) + router(tracking))
-    assert [one.code for one in director_io._read_engine("keepalived", expected, None)[1]] == codes
+    monkeypatch.setattr(director_io, "check_boot", lambda _engine: [])
+    monkeypatch.setattr(director_io.facts_io, "collect_facts", lambda *_host: HEALTHY)
+    snapshot = director_io.take_snapshot(expected, {}, "keepalived", None)
+    assert [one.code for one in list_findings(expected, snapshot)] == codes
 
 
 @pytest.mark.parametrize(

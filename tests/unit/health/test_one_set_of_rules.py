@@ -149,7 +149,6 @@ def test_doctor_reports_what_a_play_reports(text, host, codes, monkeypatch):
     listeners = {"tcp": [(host.get("bound", "0.0.0.0"), 80)]}
     server = server_checks.Host(facts.links, host.get("vips", ["192.0.2.80"]), listeners, [], {})
     monkeypatch.setattr(doctor_rules.server_io, "read_host", lambda *_host: server)
-    monkeypatch.setattr(doctor_rules.director_io, "check_boot", lambda _engine: [])
     monkeypatch.setattr(doctor_rules, "look_up_route", lambda address: Route(has_gateway=address.endswith(".99")))
     monkeypatch.setattr(doctor_rules, "backup_only", bool)
     document = conf.read(text, "k.conf").document

@@ -7,11 +7,12 @@ from __future__ import annotations
 import pathlib
 import re
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
-from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, engine_state
+from ansible_collections.lvs.cluster.plugins.module_utils.health import director_checks, engine_state, snapshot
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import BY_NAME, CODES
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import ERROR, WARNING, Source
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation import list_reporters
@@ -48,19 +49,20 @@ def run_doctor(monkeypatch, status, of_host=()):
     facts = SimpleNamespace(links=links("192.0.2.1/24"), engines=["lvs-agent"])
     monkeypatch.setattr(doctor.host_io, "read_links", lambda: facts.links)
     monkeypatch.setattr(doctor.host_io, "read_local_networks", list)
-    monkeypatch.setattr(doctor.facts_io, "collect_facts", lambda *_host: facts)
+    monkeypatch.setattr(doctor.director_io.facts_io, "collect_facts", lambda *_host: facts)
     monkeypatch.setattr(director_checks, "check_director", lambda *_facts: list(of_host))
     monkeypatch.setattr(doctor.director_io, "check_boot", lambda _engine: [])
-    monkeypatch.setattr(doctor, "_ask_status", lambda _path: status)
+    monkeypatch.setattr(doctor.director_io, "find_engine", lambda: "agent")
     config = SimpleNamespace(document=conf.read(router(), "k.conf").document, findings=[])
-    return [finding[:2] for finding in doctor.examine_host(config, "")]
+    return [finding[:2] for finding in doctor.examine_host(config, status)]
 
 
 def run_verdict(status, of_host=(), cluster=None, host="d1"):
     cluster = cluster or Cluster()
     status = {**status, "checker": {"services": [{"name": POOL, "key": WEB}]}}
-    of_engine = engine_state.drop_confirmed(engine_state.list_problems(status), of_host)
-    cluster.director(host)["findings"] = [*engine_state.adapt_to_verdict(of_engine, status), *of_host]
+    with mock.patch.object(director_checks, "check_director", return_value=list(of_host)):
+        findings = snapshot.list_findings(cluster.expected, snapshot.Snapshot(None, "agent", status, {}, {}))
+    cluster.director(host)["findings"] = list(engine_state.rename_services(findings, status))
     return [problem[:2] for problem in judge_cluster(cluster.survey()).problems]
 
 
@@ -87,7 +89,7 @@ def test_the_sources_use_the_declared_codes_and_levels(sources):
     for level, name in re.findall(r'\bFinding\(\s*(ERROR|WARNING|level)[^,]*,\s*"([\w-]+)"', text):
         assert level == "WARNING" or BY_NAME[name].level == ERROR, name
         assert name in BY_NAME
-    assert [name for name in BY_NAME if f'"{name}"' not in text] == []
+    assert [code.name for code in CODES if f'"{code.name}"' not in text] == []
 
 
 def test_the_declarations_are_consistent():
@@ -108,7 +110,7 @@ def test_a_problem_of_the_agent_reaches_every_reader(code, monkeypatch):
     assert list(metrics._problems(status)) == [((code.name, "", "critical" if is_critical else "warning"), 1)]
     assert run_doctor(monkeypatch, status) == [(code.level, code.name)]
 
-    level = code.level if code.fails_clients and Source.HOST not in code.sources else WARNING
+    level = code.level if code.fails_clients else WARNING
     assert run_verdict(status) == ([] if code.not_in_verdict else [(level, code.name)])
 
     is_stuck = code.name in engine_state.STUCK

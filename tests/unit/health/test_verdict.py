@@ -43,7 +43,7 @@ def test_one_server_down_is_named_and_no_failure():
     assert "1 of 2 servers up; down: r2 (port 80: connection refused)" in judge_cluster(cluster.survey()).lines[2]
 
 
-@pytest.mark.parametrize(("left", "words"), [({}, "has no server"), ({"192.0.2.13:80": 1}, "only its sorry server")])
+@pytest.mark.parametrize(("left", "words"), [({}, "no server serves"), ({"192.0.2.13:80": 1}, "only its sorry server")])
 def test_no_server_on_the_holder(left, words):
     cluster = Cluster(router() + service(extra="sorry_server 192.0.2.13 80"))
     cluster.director("d1")["table"][WEB] = left
@@ -90,8 +90,8 @@ def test_a_closed_port_fails_on_the_holder_and_warns_on_a_backup(host, result):
     [
         ((), (), (), (False, ["error no-holder"])),
         ((), (), ("d1",), (False, ["error no-holder"])),
-        (("d1", "d2"), (), (), (False, ["error two-holders"])),
-        (("d1", "d2"), (), ("d2",), (False, ["error two-holders"])),
+        (("d1", "d2"), (), (), (False, ["error two-masters"])),
+        (("d1", "d2"), (), ("d2",), (False, ["error two-masters"])),
         (("d1",), (STRANGER,), (), (False, ["error address-in-use"])),
         (("d1",), (MACS["r1"],), (), (False, ["r1 error answers-for-vip"])),
         (("d1",), (MACS["d1"],), (), (True, [])),
@@ -304,5 +304,5 @@ def test_a_split_brain_has_the_cause_that_an_agent_knows():
     cluster.give_address("d1", "d2")
     name = cluster.survey().expected["d2"]["routers"][0]["name"]
     cluster.director("d2")["findings"] = [Finding("warning", "two-masters", "the passwords differ", "", name)]
-    (problem,) = [one for one in judge_cluster(cluster.survey()).problems if one.code == "two-holders"]
+    (problem,) = [one for one in judge_cluster(cluster.survey()).problems if one.code == "two-masters"]
     assert problem.cause.endswith("d2 reports: the passwords differ")
