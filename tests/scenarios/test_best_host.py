@@ -126,7 +126,8 @@ def test_an_application_that_passes_its_check_but_refuses_clients_is_reported():
 @pytest.mark.parametrize(
     ("track", "other_port", "codes"),
     [
-        (HEALTH, 8443, []),
+        (HEALTH, 8443, ["client-port-unknown"]),
+        ("{port: 5000, fail_open: true}", 22, ["not-served"]),
         (HEALTH, 22, ["not-served"]),  # nothing could serve a client
         ("{path: /health, client_port: 80}", 8443, ["not-served"]),
     ],
@@ -136,7 +137,8 @@ def test_a_health_page_on_localhost_is_no_outage_if_clients_can_use_another_port
     with start(track) as (site, master, backup):
         master.listeners = [("127.0.0.1", 80), ("0.0.0.0", other_port)]
         site.run(70)
-        assert master.list_problems() == backup.list_problems() == codes
+        assert master.list_problems() == codes
+        assert backup.list_problems() == [code for code in codes if code == "not-served"]
 
 
 @pytest.mark.parametrize(("fault", "seconds"), [(ERRORS, 0.7), (ERRORS, 2.5), (HANGS, 1.9), (DEAD, 0.15)])

@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts imp
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import agent_view, host_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
     ERROR,
     format_endpoint,
@@ -51,7 +52,7 @@ def add_measurements(
     document: model.Document, status: Status | None, known: list[Finding]
 ) -> tuple[list[Finding], list[str]]:
     """Return all findings, errors first, and lines on what was measured. Raises host_io.ProbeError."""
-    if not document.virtual_servers and not any(block.client_port for block in document.vrrp_track_checks):
+    if not document.virtual_servers and not any(map(describe_client_port, document.vrrp_track_checks)):
         return known, [f"{_INFERRED}: there is no virtual service"]
     if document.virtual_servers and not os.path.exists(
         "/proc/thread-self/net/ip_vs"

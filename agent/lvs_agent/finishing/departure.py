@@ -55,7 +55,7 @@ class Situation(NamedTuple):
     is_failing: bool = False
     """A tracked check fails, and no operator has asked for the move."""
     gives_errors: bool = False
-    """A tracked check gets bad responses."""
+    """A tracked check fails, and its client's request gets bad responses."""
     is_shared_failure: bool = False
     """What fails here fails on the successor too, so clients would gain nothing there."""
     is_asked: bool = False

@@ -24,6 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
 
+from ..failure_kind import NO_CONNECTION
 from ..ipvs.table import Forward
 from . import clients
 from .record import Failure
@@ -56,7 +57,7 @@ def describe_failure(
     """
     source = result.source.partition("/")[0]
     text = _format_failure(result.sent, result.served, source, result.detail)
-    if probe.key is None and result.outcome != NO_MASTER and probe.target["port"]:
+    if probe.key is None and probe.target["port"] and result.symptom.kind in NO_CONNECTION:
         text += "; if clients use another port, write it as client_port in the tracked check"
     if result.outcome == NO_MASTER:
         # Clients prove nothing here: they are served until their router forgets the MAC address.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Collection
 from typing import Any, NamedTuple
 
 import voluptuous as vol
@@ -14,6 +15,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view impo
 
 MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
 """In a round, in a verdict, and characters in a text: a message has at most 64 KiB."""
+_PAGE_MARK = " page"
+"""Follows the name of a floating IP's probe for a page. Version 1.4 sends only a SYN under the plain name, and a site
+without such a page must not seem to have served it once."""
 
 
 class Result(NamedTuple):
@@ -49,6 +53,25 @@ class Probing(NamedTuple):
     results: dict[str, Result] | None = None
     verdict: dict[str, Row] | None = None
     """All that a master has to report, each with a text."""
+
+
+def mark_pages(message: Probing, pages: Collection[str]) -> Probing:
+    """Return a message as it is sent. pages: the names of the probes that ask a floating IP for a page."""
+    number, *parts = message
+    marked: list[Any] = [
+        part and {name + _PAGE_MARK * (name in pages): row for name, row in part.items()} for part in parts
+    ]
+    return Probing(number, *marked)
+
+
+def unmark_pages(message: Probing, pages: Collection[str]) -> Probing:
+    """Reverse `mark_pages`, and drop what is only about a SYN to such a port."""
+    number, *parts = message
+    plain: list[Any] = [
+        part and {name.removesuffix(_PAGE_MARK): row for name, row in part.items() if name not in pages}
+        for part in parts
+    ]
+    return Probing(number, *plain)
 
 
 def _load_result(row: list[Any]) -> Result:

@@ -6,7 +6,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import RequestFacts, describe_request
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
+    RequestFacts,
+    describe_floating_request,
+    describe_request,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE, make_request
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import identify_service
@@ -79,12 +83,7 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
     probes = {}
     for target in probe_targets.plan_targets("", description, (), ()):
         if target["service"] not in services:  # the client_port of a floating IP
-            if target["protocol"] == "TCP":  # the application would log each empty connection
-                target["request"] = make_request(HALF_OPEN)
-            router = routers[target["address"]]
-            same = [own for own in router.get("client_ports", ()) if own["port"] == target["port"]]
-            is_guessed = all(own.get("is_guessed") for own in same)
-            probes[target["service"]] = Probe(target, router, is_in_cloud=is_in_cloud, is_port_guessed=is_guessed)
+            probes[target["service"]] = _plan_floating_port(target, routers[target["address"]], is_in_cloud=is_in_cloud)
             continue
         service = services[target["service"]]
         omitted.pop(service["name"], None)
@@ -107,6 +106,14 @@ def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
     probed = {probe.target["address"] for probe in probes.values() if probe.key}
     probes.update(_plan_bare_vips(expected["routers"], probed))
     return Plan(probes, frozenset(routers), frozenset(map(identify_service, services.values())), omitted)
+
+
+def _plan_floating_port(target: Target, router: Router, *, is_in_cloud: bool) -> Probe:
+    if target["request"]["kind"] == HANDSHAKE:  # the application would log each empty connection
+        target["request"] = make_request(HALF_OPEN)
+    same = [own for own in router["client_ports"] if own["port"] == target["port"]]
+    request, is_guessed = describe_floating_request(same[-1]["check"]), all(own.get("is_guessed") for own in same)
+    return Probe(target, router, is_in_cloud=is_in_cloud, request=request, is_port_guessed=is_guessed)
 
 
 def _name_pools(document: model.Document) -> dict[ServiceKey, str]:

@@ -13,12 +13,12 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import CLIENTS_CONNECT
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import CLIENTS_CONNECT, PORT_UNKNOWN
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..control import events
-from ..measure.messages import MAX_ROWS, Probing, Row
+from ..measure.messages import MAX_ROWS, Probing, Row, mark_pages, unmark_pages
 from ..measure.passes import Passes
 from ..peers.ability import Health
 from ..problem import Finding, make_finding
@@ -64,6 +64,7 @@ class Probes:
         self._reader, self._sender = Worker(loop), Worker(loop)
         self._document: model.Document | None = None
         self._prober: Prober | None = None
+        self._pages: set[str] = set()
         self._states: Mapping[str, str] = {}
         self._health: Mapping[str, Health] = {}
         self._rounds: dict[str, Rounds] = {}
@@ -114,6 +115,10 @@ class Probes:
         for name, (state, text, _clients_connect) in self._merge_verdicts().items():
             if state is State.FAILED:
                 yield make_finding("not-served", name, f"{name} is not served: {text}")
+        records = (item for rounds in self._rounds.values() for item in rounds.records.items())
+        for name in {name: None for name, one in records if (one.state, one.excuse) == (State.EXCUSED, PORT_UNKNOWN)}:
+            cause = f"{name} is closed, and no other port is known to serve clients"
+            yield make_finding("client-port-unknown", name, cause)
         if self._error:
             yield make_finding("probe-broken", "", f"the VIPs cannot be probed: {self._error}")
 
@@ -121,6 +126,7 @@ class Probes:
         def on_planned(prober: Prober) -> None:
             if document is self._document:
                 self._prober = prober
+                self._pages = {name for name, probe in prober.plan.probes.items() if probe.request.guesses_page}
                 self._loop.cancel(self)
                 self._restart()
 
@@ -157,7 +163,9 @@ class Probes:
     def _on_message(self, director: str, stream: Stream, message: wire.Message) -> None:
         if not isinstance(message, Probing):
             self._pass_on(director, stream, message)
-        elif message.counts is not None:
+            return
+        message = unmark_pages(message, self._pages)
+        if message.counts is not None:
             self._send_requests(director, message.number, message.counts)
         elif message.results is not None and director in self._rounds:
             self._count(message.results)
@@ -226,7 +234,7 @@ class Probes:
     def _send(self, director: str, message: Probing) -> None:
         stream = self._streams.find_stream(director)
         if stream is not None:
-            stream.send(wire.encode(message))
+            stream.send(wire.encode(mark_pages(message, self._pages)))
 
     def _read(self, work: Callable[[], Any], done: Callable[[Any], None]) -> None:
         self._run(self._reader, work, lambda result: None if result is None else done(result))

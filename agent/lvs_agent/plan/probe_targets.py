@@ -179,7 +179,8 @@ def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
     protocol = check.get("protocol")
     if protocol == "http":
         host = check["host"] or format_host(address)
-        request = _make_checked_request(HTTP, _format_head(check["verb"], check["name"], host), check)
+        kind = PAGE if check.get("is_named") else HTTP
+        request = _make_checked_request(kind, _format_head(check["verb"], check["name"], host), check)
         if check.get("fails_open") and check["name"] != "/":
             request["front_page"] = _format_head("GET", "/", host).hex()
         return request
@@ -219,4 +220,5 @@ def _make_checked_request(kind: str, payload: bytes, check: ClientCheck) -> Requ
         "timeout": check["timeout"],
         "is_checked": True,
         "may_be_slow": check.get("fails_open", False),
+        "accepts_expired": check.get("accepts_expired", False),
     }

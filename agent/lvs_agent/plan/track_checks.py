@@ -10,11 +10,14 @@ from dataclasses import dataclass, replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 
 from ..checks.endpoint import Endpoint
 from ..checks.outcome import StandbySigns
 from ..checks.protocols.dns import DnsCheck
+from ..checks.protocols.http import HttpCheck
 from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from ..checks.protocols.redis import RedisCheck
@@ -27,10 +30,13 @@ from .checkers import Real, checks_of, unsupported_settings
 from .checks import service_name, service_numbers
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
+
+CLIENT_INTERVAL, CLIENT_FALL = 2.0, 6
+"""Seconds between two of a client's requests, and the failures in a row that count. Sporadic errors of a back end that
+all hosts share must not pass the VIP around."""
+_SYSTEM_PORTS = range(1024)
 
 
 @dataclass(frozen=True)
@@ -64,6 +70,18 @@ class NetworkCondition:
         check: Any = self.check
         redirected: Check = replace(check, endpoint=replace(check.endpoint, address=address))
         return redirected
+
+
+@dataclass(frozen=True)
+class ClientCondition(NetworkCondition):
+    """The request that the client probe sends to the VIP. Each host asks its own application, so that they compare.
+
+    is_named: the user has named the page. Otherwise the site may have none, so failures count only after a success.
+    is_port_watched: another condition notices sooner when the port closes and opens.
+    """
+
+    is_named: bool
+    is_port_watched: bool
 
 
 @dataclass(frozen=True)
@@ -140,9 +158,24 @@ class TrackCheck:
             return 0.0  # a mark or a source can give its packets another way
         if isinstance(condition.check, TcpCheck):
             return 0.0 if condition.check.half_open else CONNECTION_PAUSE
-        if self.fall == 1 or isinstance(condition.check, UpstreamCheck):
+        if self.fall == 1 or isinstance(condition.check, UpstreamCheck) or isinstance(condition, ClientCondition):
             return 0.0
         return min(self.patience.failure / REQUESTS_IN_PATIENCE, endpoint.timeout / 2)
+
+    def find_fall(self, condition: Condition) -> int:
+        """Return the failures in a row that take a condition down."""
+        return max(self.fall, CLIENT_FALL) if isinstance(condition, ClientCondition) else self.fall
+
+    def find_patience(self, condition: Condition) -> Patience:
+        """Return how long a failure and a recovery have to last.
+
+        The master yields one request after a client's request is down. In a fault of all hosts, it is then down on
+        the backups too, and so they wait when it passes again.
+        """
+        if not isinstance(condition, ClientCondition) or not isinstance(condition.check, HttpCheck):
+            return self.patience
+        lasting = (self.find_fall(condition) + 0.5) * condition.schedule.delay_loop
+        return make_patience(max(self.patience.failure, lasting), condition.check.endpoint.timeout)
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -192,11 +225,14 @@ def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Place
         return NO_PLACES
     instances = [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
     lines = [line for one in instances for line in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
+    port = block.client_port or 0
+    # Statistics and the agents of databases have high ports. A wrong guess must not make all hosts fail closed.
+    is_of_clients = not block.client_port_guessed or (block.yield_on_failure and port in _SYSTEM_PORTS)
     return Places(
         tuple(str(ip_address(line.address.partition("%")[0])) for line in lines),
         frozenset(one.interface for one in instances if one.interface),
         may_trust_socket=bool(block.yield_on_failure),
-        client_port=block.client_port or 0,
+        client_port=port if is_of_clients else 0,
     )
 
 
@@ -210,13 +246,45 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
     real = Real(document, *track_check.as_servers(block), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
         may_go_upstream = isinstance(check, (DnsCheck, UpstreamCheck))
-        pause = max(interval, own.delay_loop) if may_go_upstream else interval
-        times = {"delay_loop": pause, "delay_before_retry": pause, "warmup": 0.0, "rise": 1}
-        schedule = replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, always_retry=False, **times)  # type: ignore[arg-type]
+        schedule = _repeat(own, max(interval, own.delay_loop) if may_go_upstream else interval)
         if isinstance(check, UpstreamCheck) and block.yield_on_failure:
             yield NetworkCondition(check.name, schedule, replace(check, may_fail_alone=True))
         else:
             yield NetworkCondition(check.name, schedule, check)
+    if block.yield_on_failure and not block.one_primary:  # a check that fails closed would leave no master
+        yield from _plan_client_request(document, block)
+
+
+def _plan_client_request(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[ClientCondition]:
+    """Only a web site needs one. For other types, the check is the client's request."""
+    client_port = describe_client_port(block)
+    if client_port is None or client_port["check"].get("protocol") != "http":
+        return
+    port, page = client_port["port"], client_port["check"]
+    watching = [check for check in block.checks if getattr(check, "connect_port", None) == port]
+    url: dict[str, Any] = {"path": page["name"], "status_code": tuple(page["statuses"])}
+    options: dict[str, Any] = {
+        "connect_ip": getattr(watching[0], "connect_ip", None) if watching else None,
+        "connect_port": port,
+        "connect_timeout": page["timeout"],
+        "virtualhost": page["host"] or None,
+        "http_protocol": "1.1",
+    }
+    get = model.HttpGet(urls=(model.HttpUrl(**url),), **options)
+    if "tls_name" in page:
+        name = page["tls_name"] or None
+        options.update(enable_sni=bool(name), sni_name=name, reject_expired=not page.get("accepts_expired"))
+        get = model.SslGet(urls=(model.SslUrl(**url),), **options)
+    real = Real(document, *track_check.as_servers(replace(block, checks=(get,))), None)
+    for _key, (own, check) in checks_of(real, block.name, "", {}):
+        schedule = _repeat(own, max(CLIENT_INTERVAL, track_check.interval(block)))
+        yield ClientCondition("a client's request", schedule, check, page["is_named"], bool(watching))
+
+
+def _repeat(own: Schedule, pause: float) -> Schedule:
+    """Return a schedule that reports every attempt, because the tracker counts them itself."""
+    times = {"delay_loop": pause, "delay_before_retry": pause, "warmup": 0.0, "rise": 1}
+    return replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, always_retry=False, **times)  # type: ignore[arg-type]
 
 
 def _service_names(document: model.Document, words: tuple[str, ...]) -> tuple[str, ...]:

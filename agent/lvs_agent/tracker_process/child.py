@@ -24,7 +24,7 @@ from ..loop import Loop
 from ..memory import Memory
 from ..network import format_endpoint
 from ..plan import track_checks
-from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
+from ..plan.track_checks import ClientCondition, NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
 from ..vrrp.fitness import Grade, dump_grade, load_grade
 from . import binding
@@ -213,6 +213,11 @@ class Tracker:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
         outcome = self._follow_binding(key, attempted)
+        if isinstance(key.condition, ClientCondition) and outcome is not None and not attempted.ok:
+            may_have_no_page = not key.condition.is_named and not self._verdicts.has_passed(key.service, key.condition)
+            is_known = key.condition.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED
+            if may_have_no_page or is_known:
+                return
         if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
             self._record(key.service, key.condition, "not asked, because the port is closed", success=True)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind
 from ..memory import match_predecessors
+from ..plan.track_checks import ClientCondition
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
@@ -69,13 +70,18 @@ class Verdicts:
             if old_name in verdicts:
                 self.verdicts[name] = verdicts[old_name]
             for condition in plan.conditions:
-                rise = plan.find_rise(condition)
-                first = _first_score(plan, rise, verdicts.get(old_name))
+                rise, fall = plan.find_rise(condition), plan.find_fall(condition)
                 grade = self._carried_grades.get(identify_condition(name, plan, condition))
+                if isinstance(condition, ClientCondition):  # it is slow, so nothing waits for its first result
+                    grade = grade or Grade()
+                    is_up = not grade.was_down and grade.fitness is not Fitness.DEAD
+                    first = _first_score(plan, rise, fall, is_up)
+                else:
+                    first = _first_score(plan, rise, fall, verdicts.get(old_name))
                 if grade is None or first.verdict is None:
                     grade = begin_grade(now, is_up=first.verdict)
                 result = results.get((old_name, condition)) or Result(first, "", now, grade, passed_at=now)
-                self._results[name, condition] = result._replace(score=track.carry_over(result.score, rise, plan.fall))
+                self._results[name, condition] = result._replace(score=track.carry_over(result.score, rise, fall))
         self._plans, self._carried_grades = plans, {}
 
     def record(
@@ -98,7 +104,7 @@ class Verdicts:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
-        grade = grade_attempt(before.grade, attempt, self._plans[name].patience, now, is_up=score.up)
+        grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
         self._results[name, condition] = Result(
             score,
             text,
@@ -148,12 +154,17 @@ class Verdicts:
             if result.is_stale or (result.unchecked and not result.score.verdict)
         )
 
+    def has_passed(self, name: str, condition: Condition) -> bool:
+        """Return whether this process or its predecessor has seen a condition hold."""
+        return self._results[name, condition].grade.has_passed
+
     def list_giving_errors(self) -> frozenset[str]:
-        """The checks with a condition whose bad responses have lasted."""
+        """The failing checks whose client's request gets bad responses. A health page can fail while the site works."""
+        fitness = self.list_fitness()
         return frozenset(
             name
-            for (name, _condition), result in self._results.items()
-            if result.is_error and result.grade.fitness >= Fitness.FAILING
+            for (name, condition), result in self._results.items()
+            if isinstance(condition, ClientCondition) and result.is_error and fitness.get(name, 0) >= Fitness.FAILING
         )
 
     def list_standbys(self) -> frozenset[str]:
@@ -217,7 +228,7 @@ def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, 
     return {name: plan.conditions for name, plan in plans.items()}
 
 
-def _first_score(plan: TrackCheck, rise: int, carried: bool | None) -> track.Hysteresis:
+def _first_score(plan: TrackCheck, rise: int, fall: int, carried: bool | None) -> track.Hysteresis:
     if carried:
-        return track.Hysteresis(rise, plan.fall, rise + plan.fall - 1, verdict=True)
-    return track.begin(rise, plan.fall, init_fail=plan.init_fail or carried is False)
+        return track.Hysteresis(rise, fall, rise + fall - 1, verdict=True)
+    return track.begin(rise, fall, init_fail=plan.init_fail or carried is False)

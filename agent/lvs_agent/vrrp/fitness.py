@@ -72,6 +72,11 @@ class Grade(NamedTuple):
     was_down: bool = False
     refused_at: float = -math.inf
 
+    @property
+    def has_passed(self) -> bool:
+        """Whether a success is known."""
+        return self.passed_at > -math.inf
+
 
 def begin_grade(now: float, *, is_up: bool | None) -> Grade:
     """Return the grade that follows from a verdict alone. Without an earlier success, the first failure counts."""
@@ -122,7 +127,8 @@ def scale_skew(fitness: Fitness, *, is_master_dead: bool) -> float:
 def dump_grade(grade: Grade) -> tuple[object, ...]:
     """Return a record for the next process. While attempts pass, it leaves out their time, and so does not change."""
     is_passing = grade.fitness is Fitness.FIT or grade.steady_at > grade.passed_at > grade.refused_at
-    return (grade.fitness, None if is_passing and not grade.was_down else grade.passed_at, *grade[2:])
+    is_up = grade.has_passed and not grade.was_down
+    return (grade.fitness, None if is_passing and is_up else grade.passed_at, *grade[2:])
 
 
 def load_grade(record: Any, now: float) -> Grade:

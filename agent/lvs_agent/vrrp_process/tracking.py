@@ -58,7 +58,7 @@ class Tracking:
         self.failing_open: frozenset[str] = frozenset()
         """The checks that are up only because `floor` keeps failed servers."""
         self.giving_errors: frozenset[str] = frozenset()
-        """The checks that are down by bad responses."""
+        """The failing checks whose client's request gets bad responses."""
         self.roles: dict[tuple[str, str], TrackedRole] = {}
         """Of the checks and scripts with one_primary, by kind and name."""
         self._passed_at: dict[str, float] = {}

@@ -12,7 +12,7 @@ import enum
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from ..health.records import AgentView, Service
+    from ..health.records import AgentView, ClientCheck, Service
     from .records import Symptom
 
 
@@ -65,6 +65,8 @@ class RequestFacts(NamedTuple):
     """The file names no virtual host, so the request has the VIP as its Host."""
     is_optional: bool = False
     """The service fails open, and the request is for a check's own URL."""
+    guesses_page: bool = False
+    """It is for the front page of a floating IP, which no check requests."""
 
 
 class Facts(NamedTuple):
@@ -115,6 +117,12 @@ def describe_request(service: Service, port: int) -> RequestFacts:
     is_front_page = check["name"] == "/"
     is_optional = check.get("fails_open", False) and not is_front_page
     return RequestFacts(repeats_check=True, guesses_host=not check["host"], is_optional=is_optional)
+
+
+def describe_floating_request(check: ClientCheck) -> RequestFacts:
+    """Return the facts about the probe's request to a port of a floating IP."""
+    is_guess = check.get("protocol") == "http" and not check["is_named"]
+    return RequestFacts(guesses_host=is_guess and not check["host"], guesses_page=is_guess)
 
 
 def add_agent_view(facts: Facts, view: AgentView, service: str, probe: str) -> Facts:

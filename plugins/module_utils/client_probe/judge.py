@@ -28,6 +28,7 @@ class Excuse(NamedTuple):
 
 
 CLIENTS_CONNECT = Excuse("cannot connect, although clients can")
+PORT_UNKNOWN = Excuse("has never reached this port, which may serve only the check", "set client_port in `track`")
 _ADMIT = "try the VIP from a client; if that works, admit the directors too, or name a client in lvs_probe_hosts"
 _BYPASS = "gets the responses of NAT servers directly, not through the master"
 
@@ -35,7 +36,7 @@ _BYPASS = "gets the responses of NAT servers directly, not through the master"
 def find_excuse(facts: Facts) -> Excuse | None:
     """Return why failed requests prove no outage, or None if they do."""
     if facts.may_serve_only_check and facts.result != NO_MASTER and not _has_passed(facts):
-        return Excuse("has never reached this port, which may serve only the check", "set client_port in `track`")
+        return PORT_UNKNOWN
     if facts.is_port_closed or facts.clients is Clients.STUCK:
         return None
     for rule in _RULES:
@@ -124,6 +125,16 @@ def _excuse_failing_check(facts: Facts) -> Excuse | None:
     return None
 
 
+def _excuse_unknown_page(facts: Facts) -> Excuse | None:
+    """A working HAProxy gives 503 for a site or a path that has no back end. A request that has passed refutes it."""
+    if not facts.request.guesses_page or facts.result not in (BAD_RESPONSE, TIMEOUT) or _has_passed(facts):
+        return None
+    if facts.has_connected and (facts.symptom.status or facts.request.guesses_host):
+        remedy = "name what clients use as `virtualhost`, `probe` or `client_port` in `track`"
+        return Excuse(f"has never got a page at /, and the site may have none ({facts.detail})", remedy)
+    return None
+
+
 def _excuse_unknown_site(facts: Facts) -> Excuse | None:
     """Clients send the site's name, and checks the server's address. A request that has passed refutes it."""
     if facts.result != BAD_RESPONSE or not facts.request.guesses_host or _has_passed(facts):
@@ -167,6 +178,7 @@ _RULES = (
     _excuse_connecting_clients,
     _excuse_servers,
     _excuse_failing_check,
+    _excuse_unknown_page,
     _excuse_unknown_site,
     _excuse_rate_limit,
     _excuse_unseen_filter,

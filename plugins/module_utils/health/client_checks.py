@@ -1,7 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the health check of a service that a client could make through the VIP; pure.
+"""Chooses the request that a client could send to a service or a floating IP; pure.
 
 The result is shown with `-v` and sent to probe hosts, so a check with a login, header, query or body is not chosen.
 """
@@ -17,6 +17,13 @@ if TYPE_CHECKING:
     from .records import ClientCheck, ClientPort, Page
 
 _GREETING_CHECKS = (model.FtpCheck, model.ImapCheck, model.PopCheck, model.NntpCheck)
+_DNS_PORT = 53
+_WEB_PORTS = {80: False, 443: True}
+"""Whether each has TLS."""
+_ANY_PAGE = ((100, 499),)
+"""A working site may redirect, demand a login or a certificate, or have no page at /."""
+PAGE_TIMEOUT = 6.0
+"""Seconds. A real page may take much longer than a health page."""
 
 
 def choose_check(document: model.Document, server: model.VirtualServer, port: int) -> ClientCheck | None:
@@ -36,20 +43,46 @@ def choose_check(document: model.Document, server: model.VirtualServer, port: in
 
 
 def describe_client_port(block: model.VrrpTrackCheck) -> ClientPort | None:
-    """Return how to test the client_port of a tracked check; None for a UDP port that need not reply.
-
-    For TCP a handshake is enough, because the master's own check asks the application.
-    """
-    port = block.client_port or 0
-    checks = [check for check in block.checks if getattr(check, "connect_port", None) == port]
-    for check in checks:
-        if isinstance(check, model.Check) and (described := _describe_datagram(check)):
-            return {"protocol": "UDP", "port": port, "check": {**described, "timeout": track_check.timeout(block)}}
+    """Return the client's request to the application of a tracked check; None if no port is known that must reply."""
+    port = (block.probe and block.probe.port) or block.client_port or 0
+    checks = [one for one in block.checks if isinstance(one, model.Check) and getattr(one, "connect_port", 0) == port]
+    timeout = track_check.timeout(block)
+    if datagram := next(filter(None, map(_describe_datagram, checks)), None):
+        udp: ClientPort = {"protocol": "UDP", "port": port, "check": {**datagram, "timeout": timeout}}
+        return {**udp, "is_guessed": True} if block.client_port_guessed and port != _DNS_PORT else udp
     if not port or any(isinstance(check, (model.UdpCheck, model.RadiusCheck)) for check in checks):
         return None
-    is_mysql = any(isinstance(check, model.MysqlCheck) for check in checks)
-    tcp: ClientPort = {"protocol": "TCP", "port": port, "check": {"protocol": "mysql"} if is_mysql else {}}
+    request = next(filter(None, map(_describe_stream, checks)), None) or _describe_site(block, port, checks)
+    tcp: ClientPort = {"protocol": "TCP", "port": port, "check": {"timeout": timeout, **request} if request else {}}
     return {**tcp, "is_guessed": True} if block.client_port_guessed else tcp
+
+
+def _describe_site(block: model.VrrpTrackCheck, port: int, checks: list[model.Check]) -> ClientCheck | None:
+    """Return the request for a real page, because a proxy without back ends still serves its health page.
+
+    checks: those of this port, which show whether it has HTTP and TLS.
+    """
+    own = next((check for check in checks if isinstance(check, model.HttpGet)), None)
+    if block.probe is None and (own.http2 or own.proxy_protocol if own else port not in _WEB_PORTS):
+        return None
+    probe = block.probe or model.Probe(status_code=_ANY_PAGE)
+    own_host = own and next((url.virtualhost for url in own.urls if url.virtualhost), own.virtualhost)
+    host = probe.virtualhost or block.virtualhost or own_host or ""
+    described: ClientCheck = {
+        "protocol": "http",
+        "verb": "GET",
+        "name": probe.path or "/",
+        "host": host,
+        "statuses": list(probe.status_code or [(200, 299)]),
+        "timeout": probe.timeout or max(PAGE_TIMEOUT, track_check.timeout(block)),
+        "is_named": block.probe is not None,
+    }
+    usually_has_tls = isinstance(own, model.SslGet) if own else _WEB_PORTS.get(port)
+    if usually_has_tls if probe.tls is None else probe.tls:
+        described["tls_name"] = (own and own.sni_name) or ("" if host.startswith("[") else host.partition(":")[0])
+    if isinstance(own, model.SslGet) and own.reject_expired is False:
+        described["accepts_expired"] = True
+    return described
 
 
 def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:
@@ -116,6 +149,8 @@ def _describe_http(
             described["fails_open"] = True
         if isinstance(check, model.SslGet):
             described["tls_name"] = check.sni_name or (described["host"].partition(":")[0] if check.enable_sni else "")
+            if check.reject_expired is False:
+                described["accepts_expired"] = True
         return described
     return None
 

@@ -316,7 +316,7 @@ def _read_status(*, wait: bool) -> Status | None:
 def _check_ports(expected: Requirements, ports: list[int], facts: director_checks.Facts) -> list[Finding]:
     """Findings about the ports of the addresses on which this host serves by itself."""
     floating = list(list_floating_ports(expected, ports))
-    protocols = {own["protocol"].lower() for _vip, own in floating}
+    protocols = {name for _vip, own in floating for name in ("tcp", own["protocol"].lower())}
     listeners = {protocol: host_io.read_listeners(protocol) for protocol in protocols}
     host = server_checks.Host(facts.links, [], listeners, facts.firewall, {})
     findings = []
@@ -324,7 +324,7 @@ def _check_ports(expected: Requirements, ports: list[int], facts: director_check
         protocol, port = own["protocol"].lower(), own["port"]
         hint = "" if port in ports else "; if clients use another port, write it as `client_port` in `track`"
         found = list(server_checks.check_port(host, vip, protocol, port, ""))
-        other = own.get("is_guessed") and guessed_port.find_other_port(vip, port, listeners[protocol], facts.firewall)
+        other = own.get("is_guessed") and guessed_port.find_other_port(vip, port, listeners["tcp"], facts.firewall)
         if found and other and all(finding.code != "no-listener" for finding in found):
             cause = f"{found[0].cause}; port {other} is open, so clients may use that"
             findings.append(make_finding("client-port-unknown", format_endpoint(vip, port), cause))

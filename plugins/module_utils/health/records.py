@@ -36,7 +36,7 @@ class _ClientPortOptions(TypedDict, total=False):
 
 
 class ClientPort(_ClientPortOptions):
-    """The client_port of a vrrp_track_check. check: for UDP, the one whose datagram is sent."""
+    """The client_port of a vrrp_track_check. check: the client's request; empty for a handshake."""
 
     protocol: str
     port: int
@@ -88,6 +88,7 @@ class ClientCheck(TypedDict, total=False):
     verb: the HTTP method, or the DNS record type.
     name: the URL's path, the DNS name, the SIP user, or the UDP payload in hexadecimal.
     tls_name: missing without TLS, '' for TLS without a server name.
+    is_named: the user has named this page in `probe`, so no other status will do.
     """
 
     protocol: str
@@ -98,6 +99,8 @@ class ClientCheck(TypedDict, total=False):
     tls_name: str
     timeout: float
     fails_open: bool
+    is_named: bool
+    accepts_expired: bool
 
 
 class DnsPool(TypedDict):

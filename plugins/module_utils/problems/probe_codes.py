@@ -49,7 +49,7 @@ CODES = (
     Code(
         "client-port-unknown",
         WARNING,
-        Source.PLAY,
+        Source.PLAY | Source.AGENT,
         "The tracked port of a floating IP is not open on the VIP, but another port is, which clients may use.",
         "write the port that clients use as `client_port` in `track`; if it is this one, open it on the VIP",
     ),

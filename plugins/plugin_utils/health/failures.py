@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
     Facts,
+    History,
     ReturnPath,
     ServerFacts,
     add_agent_view,
+    describe_floating_request,
     describe_request,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
@@ -28,6 +30,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     Member,
     format_endpoint,
     list_addresses,
+    list_floating_ports,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import (
     find_weight,
@@ -62,7 +65,7 @@ def collect_facts(
         if _is_kept_out(measurement["source"], admission, is_client=is_client):
             facts = facts._replace(kept_out_by=master)
     if service is None:
-        return _add_guessed_port(facts, survey, measurement, masters)
+        return _add_floating_port(facts, survey, measurement, masters)
     if measurement["result"] == NO_MASTER:
         return facts
 
@@ -101,15 +104,19 @@ def collect_facts(
     )
 
 
-def _add_guessed_port(facts: Facts, survey: Survey, measurement: Measurement, masters: Sequence[str]) -> Facts:
-    """A port that the master's agent has seen served is no guess any more."""
-    subject = format_endpoint(measurement["address"], measurement["port"])
-    for report in (survey.directors[master] for master in masters):
-        findings = (Finding(*row) for row in report["findings"])
-        if any((finding.code, finding.subject) == ("client-port-unknown", subject) for finding in findings):
-            view = report.get("agent_view")
-            has_passed = view is not None and view["has_passed"].get(measurement["service"], False)
-            return facts._replace(may_serve_only_check=not has_passed)
+def _add_floating_port(facts: Facts, survey: Survey, measurement: Measurement, masters: Sequence[str]) -> Facts:
+    """A port or a page that the master's agent has seen served is no guess any more."""
+    address, port = measurement["address"], measurement["port"]
+    for master in masters:
+        report = survey.directors[master]
+        if "agent_view" in report and report["agent_view"]["has_passed"].get(measurement["service"]):
+            facts = facts._replace(history=History.PASSED)
+        findings = {(finding.code, finding.subject) for finding in (Finding(*row) for row in report["findings"])}
+        if ("client-port-unknown", format_endpoint(address, port)) in findings:
+            facts = facts._replace(may_serve_only_check=True)
+        for vip, own in list_floating_ports(survey.expected[master], ()):
+            if (vip, own["port"]) == (address, port):
+                facts = facts._replace(request=describe_floating_request(own["check"]))
     return facts
 
 

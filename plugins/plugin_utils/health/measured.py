@@ -111,7 +111,7 @@ def _explain_lack_of_evidence(survey: Survey, service: Service | None, excused: 
     return join_names(list(dict.fromkeys(f"{host} {excuse.text}" for host, excuse in excused)))
 
 
-def list_problems(name: str, evidence: Evidence, *, is_explained: bool) -> list[Finding]:
+def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_check: bool = True) -> list[Finding]:
     """Return the findings of the probe about one service. is_explained: a rule has a finding about it."""
     if failures := evidence.describe_failures():
         if served := [host for host, grade in evidence.grades.items() if grade == ALL_SERVED]:
@@ -122,7 +122,7 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool) -> list[
         cause = f"{name}: requests failed, but {evidence.reason}"
         return [make_finding("probe-inconclusive", "", cause, evidence.remedy)]
     for host, measurement in evidence.counted:
-        if measurement["detail"]:
+        if measurement["detail"] and repeats_check:
             cause = f"{name}: the check's request from {host} through the VIP got {measurement['detail']}"
             return [make_finding("probe-differs", "", cause)]
     return []

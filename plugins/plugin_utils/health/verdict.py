@@ -96,6 +96,8 @@ def judge_cluster(survey: Survey, *, after_change: bool = False, had_services: b
     state = "serves"
     if not health and (had_services or not _tracks_own_service(survey)):
         state = "holds its VIPs, but no service is known on them"
+    elif not any(one.service or one.evidence.counted for one in health.values()):
+        state = "holds its VIPs, but no request has shown that it serves"
     return Verdict(True, [f"{title} {state}", *lines], problems, unchecked, health)
 
 
@@ -268,7 +270,8 @@ def _add_problems(
         problems += of_address
     errors = [problem for problem in (*problems, *of_address) if problem.level == ERROR]
     is_explained = any(finding.code not in survey.ignored for finding in errors)
-    problems += measured.list_problems(name, health.evidence, is_explained=is_explained)
+    repeats_check = health.service is not None
+    problems += measured.list_problems(name, health.evidence, is_explained=is_explained, repeats_check=repeats_check)
     # The findings of the probe and of real servers name their service only in the cause.
     problems = [one._replace(subject=name) if one.cause.startswith(f"{name}: ") else one for one in problems]
     return health._replace(problems=[problem for problem in problems if problem.code not in survey.ignored])

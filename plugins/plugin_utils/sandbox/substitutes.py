@@ -47,7 +47,7 @@ _LEFT_OUT: dict[type, tuple[str, ...]] = {
     model.VrrpSyncGroup: ("track_bfd",),
     model.VirtualServer: ("one_primary",),  # every stand-in passes
     model.VrrpScript: ("user", "one_primary"),
-    model.VrrpTrackCheck: ("one_primary", "no_row_is_standby", "client_port", "client_port_guessed"),
+    model.VrrpTrackCheck: ("one_primary", "no_row_is_standby", "client_port", "client_port_guessed", "probe"),
     model.HttpGet: ("http2", "proxy_protocol"),
     model.SslGet: ("tls_verify", "tls_expiry"),
     model.HttpUrl: ("digest", *_OF_REGEX),

@@ -164,7 +164,8 @@ def test_clients_leave_a_host_that_gives_errors_but_only_for_one_that_works(site
 
     first, second = (site.enter_context(HealthPage(director)) for director in site.directors)
     page = f"HTTP_GET {{, connect_port {HEALTH_PORT}, url {{, path /, }}, }}"
-    check = own(f"vrrp_track_check web {{, interval 0.2, yield_on_failure, {page}, }}")
+    site_port = f"probe {{, port {HEALTH_PORT}, }}"
+    check = own(f"vrrp_track_check web {{, interval 0.2, yield_on_failure, {site_port}, {page}, }}")
     d1, d2 = site.start(blocks=check, lines="nopreempt\n" + own("track_check {, web, }"))
     busy, idle = site.connect_both()
     stand_by(d1)

@@ -130,7 +130,7 @@ class DnsPool(RealServer):
 
 @declared
 class Probe(Declared):
-    """probe { ... }: a page that plays request through the VIP, as a client does."""
+    """probe { ... }: a page that is requested as a client does."""
 
     path: str | None = key(Word(), "path to request, with its query; plays show it", default="/")
     virtualhost: str | None = key(Word(), "Host header and TLS name (default: the service's, or the VIP)", short="host")

@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from ..kinds.blocks import Checks
+from ..kinds.blocks import Block, Checks
 from ..kinds.fields import Declared, declared, key
 from ..kinds.fields import key as keyword
 from ..kinds.items import NameList
@@ -15,6 +15,7 @@ from ..kinds.lines import ScriptLine, UserLine, WeightLine
 from ..kinds.scalars import Address, Choice, Flag, InitFileLine, Int, Milliseconds, OnOff, Seconds, Word, Words
 from ..kinds.values import Script, TrackWeight, UserGroup
 from .check import PRIMARY_TIMEOUT
+from .lvs import Probe
 
 
 @declared
@@ -84,8 +85,10 @@ class VrrpTrackCheck(Declared):
         Int(0, 65535), "port that the application serves on the VIPs; plays and linked directors test it (0: none)"
     )
     client_port_guessed: bool | None = key(
-        Flag(), "it is no outage if client_port has never been open on the VIPs, while another port is"
+        Flag(), "it is only a warning if client_port has never been open on the VIPs, while another port is"
     )
+    virtualhost: str | None = key(Word(), "name of the site, for HTTP checks and for the client's request")
+    probe: Probe | None = key(Block(Probe), "the client's request, in place of one for / that may get any status < 500")
     one_primary: bool | None = key(
         Flag(), "only the primary passes: it keeps its clients through a hiccup, and a second one gets none"
     )

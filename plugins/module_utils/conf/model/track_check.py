@@ -60,6 +60,7 @@ def as_servers(block: VrrpTrackCheck) -> tuple[VirtualServer, RealServer]:
         LOCAL_ADDRESS,
         delay_loop=interval(block),
         connect_timeout=timeout(block),
+        virtualhost=block.virtualhost,
         one_primary=block.one_primary,
         no_row_is_standby=block.no_row_is_standby,
     )

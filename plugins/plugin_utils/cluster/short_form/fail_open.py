@@ -39,8 +39,9 @@ _ROLE_WORD = re.compile(
 )
 """The names of roles, and of programs that have one active host."""
 _TUNING_KEYS = ("interval", "timeout", "rise", "fall", "init_fail", "yield_after", "weight")
+_CLIENT_KEYS = ("client_port", "virtualhost", "probe")
 _PLAIN_KEYS = frozenset(
-    ("type", "unit", "port", "path", "status_code", "query", "UPSTREAM_CHECK", "name", "client_port", *_TUNING_KEYS)
+    ("type", "unit", "port", "path", "status_code", "query", "UPSTREAM_CHECK", "name", *_CLIENT_KEYS, *_TUNING_KEYS)
 )
 
 

@@ -29,7 +29,6 @@ _YIELDING = {"yield_on_failure": True, "yield_after": 3}
 """keepalived's usual script sits out a failure of 2 to 4 s. An application that hangs needs two timeouts anyway."""
 _KEEPALIVED_WEIGHT = -100
 """keepalived can keep a VIP on a failing host only by a weight. This one reverses the order of up to ten directors."""
-_CLIENT_PORTS = ("25", "53", "80", "389", "443", "465", "587", "636", "853", "3306", "5432", "6379", "6443", "16443")
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 _BACKSLASH = "%backslash%"
 _RESTORE_BACKSLASHES = ("/bin/bash", "-c", 'printf -v b %q " "; exec "${@//"$0"/"${b% }"}"', _BACKSLASH)
@@ -93,12 +92,9 @@ def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Bl
 
 
 def _find_client_port(written: Block) -> object:
-    """Return the tracked port if clients use it too, or None. Any other port may serve only the check."""
+    """Return the tracked port, which clients probably use too, or None."""
     kind = find_type(written)
-    if kind is None or "connect_ip" in str(written):
-        return None
-    port = written.get("port", kind.port)
-    return port if str(port) in _CLIENT_PORTS else None
+    return None if kind is None or "connect_ip" in str(written) else written.get("port", kind.port)
 
 
 def _add_tracker(reading: Reading, config: Block, track: Track, written: Block, name: str) -> Block:
