@@ -9,5 +9,5 @@ minor_changes:
     agent, director_standby - ``lvs-agent standby --now`` and the option ``now`` move all clients of a floating IP at once.
 bugfixes:
   - >-
-    agent, floating IP - A former master whose check gets bad responses resets a client as soon as that has got another response, and no
+    agent, floating IP - A former master whose site gives bad responses resets a client as soon as that has got another response, and no
     longer after 15 s. A failed check resets nobody while it fails on the new master too.

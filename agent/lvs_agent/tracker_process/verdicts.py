@@ -105,6 +105,8 @@ class Verdicts:
         score = track.after_result(before.score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
         grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
+        if isinstance(condition, ClientCondition) and attempt is Attempt.FAILED and 2 * score.score >= score.fall:
+            grade = before.grade  # an occasional error of a page must not keep a backup from replacing a hung master
         self._results[name, condition] = Result(
             score,
             text,

@@ -238,6 +238,9 @@ class Director:
     def holds(self, address):
         return address in self.kernel.addresses
 
+    page_status = 200
+    """Of the site that `listens`."""
+
     def listens(self):
         """Whether an application of its own accepts the connections to a floating IP."""
         return False
