@@ -98,7 +98,7 @@
         check_first: true
         drain_timeout: 300
         UDP_CHECK: {}
-        PING_CHECK: {}
+        PING_CHECK: {optional: true}
         real_servers: pool
       - address: 192.0.2.80
         port: 53

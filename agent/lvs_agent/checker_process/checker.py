@@ -30,7 +30,7 @@ from ..plan import checks as plan_checks
 from ..plan import process as plan_process
 from ..plan import requested, runnable
 from ..system.title_io import rename
-from . import dns_journal
+from . import dns_journal, pings_io
 from . import status as checker_status
 from .checks import Checks, initialise_files
 from .dns_pools import DnsPools
@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from ..plan.checkers import CheckKey
     from ..pool import state as pool_state
     from ..pool.idle import Packets
+    from ..state_file_io import StateFile
     from .announcements_io import Announcements
     from .dns_members import FollowedPool
     from .host_io import Host
@@ -133,6 +134,7 @@ class Checker:
         """Only with announce_table."""
         self.weights: requested.Overrides = {}
         """The ledger's run-time weights."""
+        self.pings_file: StateFile[set[str]] | None = None
         self.state_folder = ""
         self.process = plan_process.Process()
         """The process's own settings: name, priority, memory."""
@@ -157,6 +159,7 @@ class Checker:
         self.state_folder = folder
         self.dns.file = dns_journal.open_file(folder)
         self.methods.open(folder)
+        self.pings_file = pings_io.open_file(folder, self.runner.context)
 
     def start(self, inheritance: Inheritance) -> None:
         """Continue from the previous checker, bring the kernel's table up to date and start the checks. Services of the

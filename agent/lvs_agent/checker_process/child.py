@@ -178,7 +178,7 @@ def run(
             *tunnels.list_problems(),
             *marks.list_problems(),
             *keeper.list_problems(),
-            *list_damage(checker.announcements.file if checker.announcements else None),
+            *list_damage(checker.announcements.file if checker.announcements else None, checker.pings_file),
             *left_out,
         ],
         handlers={

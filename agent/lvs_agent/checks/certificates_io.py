@@ -55,7 +55,7 @@ def list_problems(seen: Seen, working: Collection[str], name_server: Callable[[s
         if not worst:
             continue
         first = min(worst.values(), key=_rank_urgency)
-        names = list_names(list(dict.fromkeys(name_server(service, server) for server in worst)))
+        names = list_names(sorted({name_server(service, server) for server in worst}))
         date = "has expired" if first.expires_at is None else describe_expiry(first.expires_at, now)
         text = f"{service}: the certificate of {names} {date}"
         finding = make_finding("certificate-expired" if expired else "certificate-expiring", service, text)

@@ -72,6 +72,9 @@ class Context:
         """For each address with a check that takes silence for health."""
         self.resolving: dict[str, set[object]] = {}
         """By service, each UPSTREAM_CHECK that has had an answer to one of its last queries."""
+        self.answering_hosts: set[str] = set()
+        """The addresses that have ever answered an optional ping."""
+        self.on_first_answer: Callable[[], object] = lambda: None
         self.outranked: set[Key] = set()
         """The checks that fail on a read-only server, because their service has a primary that accepts writes."""
         self.tls_servers: set[str] = set()

@@ -12,9 +12,11 @@ from .context_io import Context, Key, OnResult
 from .datagram_io import DatagramTask
 from .fallback_io import FallbackCheck, FallbackTask
 from .file_io import FileTask
+from .ping_io import OptionalPingTask
 from .protocols.bfd import BfdCheck, BfdTask
 from .protocols.load_agent import AgentCheck
 from .protocols.misc import MiscCheck
+from .protocols.ping import OptionalPingCheck
 from .protocols.track_file import FileCheck
 from .protocols.udp import UdpCheck, trusts_silence
 from .protocols.upstream import UpstreamCheck
@@ -36,6 +38,7 @@ TASKS: dict[type, type[Task[Any]]] = {
     **dict.fromkeys(get_args(FallbackCheck), FallbackTask),
     AgentCheck: AgentTask,
     UpstreamCheck: UpstreamTask,
+    OptionalPingCheck: OptionalPingTask,
     MiscCheck: ScriptTask,
     FileCheck: FileTask,
     BfdCheck: BfdTask,

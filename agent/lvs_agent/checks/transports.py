@@ -16,7 +16,7 @@ from .protocols.mail import ImapCheck, PopCheck
 from .protocols.mysql import MysqlCheck
 from .protocols.nntp import NntpCheck
 from .protocols.pgsql import PgsqlCheck
-from .protocols.ping import PingCheck
+from .protocols.ping import OptionalPingCheck, PingCheck
 from .protocols.radius import RadiusCheck
 from .protocols.redis import RedisCheck
 from .protocols.simpletcp import SimpletcpCheck
@@ -39,4 +39,4 @@ SecuredCheck = Union[
     RedisCheck,
 ]
 StreamCheck = Union[SecuredCheck, TcpCheck, SmtpCheck, MysqlCheck, PgsqlCheck, AgentCheck]
-DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, RadiusCheck, SipCheck, UpstreamCheck]
+DatagramCheck = Union[DnsCheck, UdpCheck, PingCheck, OptionalPingCheck, RadiusCheck, SipCheck, UpstreamCheck]

@@ -21,7 +21,7 @@ from ..checks.protocols.http import HttpCheck, Url, make_login_header
 from ..checks.protocols.load_agent import AgentCheck
 from ..checks.protocols.match import Match
 from ..checks.protocols.misc import MiscCheck
-from ..checks.protocols.ping import PingCheck
+from ..checks.protocols.ping import OptionalPingCheck, PingCheck
 from ..checks.protocols.smtp import SmtpCheck
 from ..checks.protocols.tcp import TcpCheck
 from ..checks.protocols.track_file import FileCheck
@@ -201,7 +201,7 @@ def _check(real: Real, declared: model.Check, part: Any) -> Check:
     if isinstance(declared, model.DnsCheck):
         return DnsCheck(end, declared.type or "SOA", declared.name or ".")
     if isinstance(declared, model.PingCheck):
-        return PingCheck(end)
+        return OptionalPingCheck(end) if declared.optional else PingCheck(end)
     if isinstance(declared, model.UdpCheck):
         return _udp(end, declared)
     if isinstance(declared, model.OwnCheck):

@@ -13,8 +13,10 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from netns import SLOWER, Host, bridge, plug
 
+from lvs_agent.checker_process import pings_io
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.dns import DnsCheck
+from lvs_agent.checks.protocols.ping import OptionalPingCheck
 from lvs_agent.checks.protocols.tcp import TcpCheck
 from lvs_agent.checks.protocols.udp import UdpCheck
 from lvs_agent.checks.protocols.upstream import UpstreamCheck
@@ -225,3 +227,25 @@ def test_a_tracked_resolver_fails_when_it_has_lost_its_upstream(bench, yielding,
     assert bench.loop.run_until(lambda: not left, 15 * SLOWER)
     tracker.configure(conf.read("", "f").document)
     assert seen == verdicts
+
+
+def test_only_a_host_that_has_answered_fails_an_optional_ping_also_after_a_restart(bench, tmp_path):
+    def drop_pings(address):
+        with bench.server:
+            rules = f"table ip t {{ chain c {{ type filter hook input priority 0; ip daddr {address} drop; }}; }}"
+            subprocess.run(["nft", rules], check=True)
+
+    checks = {address: OptionalPingCheck(Endpoint(address, 0, 0.3 * SLOWER)) for address in (SERVER, OTHER)}
+    drop_pings(OTHER)
+    file = pings_io.open_file(tmp_path, bench.runner.context)
+    bench.start(checks, known_up=False)
+    bench.run_until(lambda: file.read() and bench.list_up() == [SERVER, OTHER])
+    drop_pings(SERVER)
+    bench.run_until(lambda: bench.list_up() == [OTHER])
+    bench.runner.stop()
+    bench.runner = Runner(bench.loop, lambda *_result: None, lambda: 0.0)
+    bench.stack.callback(bench.runner.stop)
+    pings_io.open_file(tmp_path, bench.runner.context)
+    bench.start(checks)
+    bench.run_until(lambda: len(bench.attempts) >= 4)
+    assert bench.list_passed() == [OTHER]

@@ -43,6 +43,11 @@ class PingCheck:
         return _Echo(6 if self.endpoint.family == AF_INET6 else 4, token)
 
 
+@dataclass(frozen=True)
+class OptionalPingCheck(PingCheck):
+    """One that has `optional` (ping_io.py)."""
+
+
 class _Echo(Exchange):
     __slots__ = ("_ident", "_sequence", "_version")
 

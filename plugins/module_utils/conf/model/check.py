@@ -90,6 +90,8 @@ class PingCheck(NetworkCheck):
     keyword: ClassVar[str] = "PING_CHECK"
     ip_protocol: ClassVar[str] = "icmp"
 
+    optional: bool | None = key(OnOff(), "pass until the host has once answered, because it may drop pings", agent=True)
+
 
 @declared
 class UdpCheck(NetworkCheck):

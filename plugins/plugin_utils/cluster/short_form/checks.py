@@ -37,7 +37,7 @@ _ANY_DNS_RESPONSE = {
 }
 """Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
 resolvers and authoritative servers have none in common."""
-_OF_AGENT = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired"}
+_OF_AGENT = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired", "PING_CHECK": "optional"}
 _ACCOUNT = {"login": "login", "password": "passwd"}
 UPSTREAM_TIMERS = {"delay_loop": 10, "warmup": 1, "connect_timeout": 5, "retry": 2, "delay_before_retry": 1}
 """Each of these queries goes upstream, where it can be slow or get lost."""
@@ -86,7 +86,7 @@ def ask_for_name(word: str, written: Block) -> Block:
 
 def ask_udp_port(word: str, written: Block) -> Block:
     """Return the checks of any UDP server. A closed port refuses the datagram, but a dead host does not."""
-    return {} if has_option(written, word, "require_reply") else {word: {}, "PING_CHECK": {}}
+    return {} if has_option(written, word, "require_reply") else {word: {}, "PING_CHECK": {"optional": True}}
 
 
 def ask_with_account(word: str, written: Block) -> Block:
