@@ -201,7 +201,7 @@
         fail_open: true
         check_first: true
         DNS_CHECK: {type: A, name: example.com}
-        UPSTREAM_CHECK: {name: example.com, delay_loop: 10, warmup: 1, connect_timeout: 5, retry: 2, delay_before_retry: 1}
+        UPSTREAM_CHECK: {fallback_name: example.com, delay_loop: 10, warmup: 1, connect_timeout: 5, retry: 2, delay_before_retry: 1}
         real_servers: pool
 - engine: keepalived
   short:

@@ -72,6 +72,8 @@ class Context:
         """For each address with a check that takes silence for health."""
         self.resolving: dict[str, set[object]] = {}
         """By service, each UPSTREAM_CHECK that has had an answer to one of its last queries."""
+        self.answered_domains: dict[tuple[str, tuple[str, ...]], set[int]] = {}
+        """By service and the domains of its UPSTREAM_CHECK, the numbers of those that have ever had an answer."""
         self.answering_hosts: set[str] = set()
         """The addresses that have ever answered an optional ping."""
         self.on_first_answer: Callable[[], object] = lambda: None

@@ -70,7 +70,7 @@ class DatagramTask(Task[DatagramCheck]):
     def _send(self, now: float, *, had_turn: bool) -> None:
         self.had_turn, self.stray_size = had_turn, None
         endpoint = self.check.endpoint
-        exchange = self.check.exchange(random.getrandbits(32))
+        exchange = self.begin_exchange(random.getrandbits(32))
         try:
             sock = _open(endpoint.family, self.check.protocol)
         except OSError as error:
@@ -94,6 +94,10 @@ class DatagramTask(Task[DatagramCheck]):
         self.sock, self.exchange = sock, exchange
         self.loop.watch(sock.fileno(), select.EPOLLIN, self.on_readable)
         self.loop.wake(self, now + endpoint.timeout, self.on_timeout)
+
+    def begin_exchange(self, token: int) -> Exchange:
+        """Make the request of an attempt."""
+        return self.check.exchange(token)
 
     def on_readable(self, _bits: int) -> None:
         """Handle a datagram or an ICMP error."""

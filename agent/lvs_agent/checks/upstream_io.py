@@ -5,15 +5,18 @@
 Authoritative servers, and resolvers without a way to the Internet, all fail this query and still serve their clients.
 If the check failed on all of them, the service would fail open, and could no longer avoid a server that is dead.
 A tracked check has only its own host, so it fails if that resolver has had an upstream and has lost it.
+
+Of several domains, the first counts that any server of the service has ever answered. Those before it are still asked,
+because the way to them may open later.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from ..failure_kind import FailureKind
+from ..failure_kind import NO_CONNECTION, FailureKind
 from .datagram_io import DatagramTask
-from .outcome import Outcome
+from .outcome import Exchange, Outcome
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
@@ -30,11 +33,11 @@ _MISSES = 2
 class UpstreamTask(DatagramTask):
     """One UPSTREAM_CHECK."""
 
-    __slots__ = ("has_resolved", "has_waited", "misses")
+    __slots__ = ("choice", "has_resolved", "has_waited", "misses")
 
     def __init__(self, context: Context, key: Key, schedule: Schedule, check: DatagramCheck, state: State) -> None:
         self.has_resolved = self.has_waited = False
-        self.misses = 0
+        self.misses = self.choice = 0
         super().__init__(context, key, schedule, check, state)
 
     @property
@@ -42,31 +45,55 @@ class UpstreamTask(DatagramTask):
         """The same for the servers that are compared."""
         return cast("UpstreamCheck", self.check).service
 
+    def begin_exchange(self, token: int) -> Exchange:
+        """Ask for a name in the domain whose turn it is."""
+        return cast("UpstreamCheck", self.check).exchange(token, self.choice)
+
     def end(self, outcome: Outcome) -> None:
         """Evaluate an attempt by the last attempts of the other servers."""
-        self.misses = 0 if outcome.ok else self.misses + 1
+        check = cast("UpstreamCheck", self.check)
+        answered = self.context.answered_domains.setdefault((self.service, check.domains), set())
         if outcome.ok:
-            self.has_resolved = True
+            answered.add(self.choice)
+            self.has_resolved, self.misses, self.choice = True, 0, 0
             self.context.resolving.setdefault(self.service, set()).add(self.check)
             super().end(outcome)
             return
+        if not (self.state.up or self.state.has_run or self.has_waited or self._does_another_answer()):
+            # A new process knows that this server was out, but has not asked the others yet.
+            self.has_waited = True
+            self._ask_again(self.schedule.warmup + _ANSWER_TIME)
+            return
+        if self.choice not in answered and outcome.kind not in NO_CONNECTION:
+            self.choice = (self.choice + 1) % len(check.domains)
+            # Servers without any upstream may be silent to each query, and a new one must not wait for all of them.
+            if self.choice and (answered or outcome.kind is not FailureKind.SILENT):
+                self._ask_again(0.0)
+                return
+        self._end_with_failure(outcome, may_fail_alone=check.may_fail_alone)
+
+    def _end_with_failure(self, outcome: Outcome, *, may_fail_alone: bool) -> None:
+        self.misses += 1
         if self.misses >= _MISSES:
             self._withdraw()
-        if cast("UpstreamCheck", self.check).may_fail_alone:
+        if may_fail_alone:
             is_lost = self.has_resolved and self.misses >= _MISSES
             # A closed port lets the tracker look for the resolver at the host's other addresses.
             super().end(outcome if is_lost or outcome.kind is FailureKind.REFUSED else Outcome(True, outcome.text))
-        elif self.context.resolving.get(self.service, set()) - {self.check}:
+        elif self._does_another_answer():
             super().end(outcome._replace(text=f"{outcome.text}, while another server answers"))
-        elif not (self.state.up or self.state.has_run or self.has_waited):
-            # A new process knows that this server was out, but has not asked the others yet.
-            self.has_waited = True
-            self.state = self.state._replace(due=self.loop.now() + self.schedule.warmup + _ANSWER_TIME)
-            self.wait()
-            self.wake_siblings()
         else:
             text = f"{outcome.text}, and no other server answers"
             super().end(Outcome(True, text, warning=text if self.has_resolved else ""))
+
+    def _does_another_answer(self) -> bool:
+        return bool(self.context.resolving.get(self.service, set()) - {self.check})
+
+    def _ask_again(self, delay: float) -> None:
+        """End an attempt without an outcome."""
+        self.state = self.state._replace(due=self.loop.now() + delay)
+        self.wait()
+        self.wake_siblings()
 
     def retire(self) -> None:
         """Remove the check."""

@@ -54,7 +54,8 @@ def own_check(block: model.VirtualServer, server: model.RealServer, declared: mo
     if isinstance(declared, model.UpstreamCheck):
         # Without the protocol, so that the services for UDP and TCP share one query.
         service = f"{block.find_address() or block.group or block.fwmark} {block.port or ''}".rstrip()
-        return UpstreamCheck(end, declared.name or declared.DOMAIN, service)
+        domains = (*((declared.name,) if declared.name else declared.DOMAINS), declared.fallback_name)
+        return UpstreamCheck(end, tuple(dict.fromkeys(filter(None, domains))), service)
     if isinstance(declared, model.MysqlCheck):
         return _mysql(block, declared, end)
     if isinstance(declared, model.PgsqlCheck):

@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import select
 import socket
 import subprocess
 
+import dns.message
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from netns import SLOWER, Host, bridge, plug
@@ -125,7 +127,7 @@ def test_a_stray_reply_is_no_silence(bench):
 def start_resolvers(bench, codes, *, known_up=None):
     for address in codes:
         bench.resolve(address, lambda query, address=address: respond_with(codes[address], query))
-    checks = {address: UpstreamCheck(Endpoint(address, 53), "example.com", "dns") for address in codes}
+    checks = {address: UpstreamCheck(Endpoint(address, 53), ("example.com",), "dns") for address in codes}
     bench.start(checks, known_up=known_up)
 
 
@@ -140,11 +142,38 @@ def test_a_resolver_is_out_only_while_another_one_answers(bench):
     bench.run_until(lambda: bench.list_up() == [SERVER, OTHER])
 
 
+@pytest.mark.parametrize(
+    ("working", "cut_off"),
+    [
+        pytest.param({"com", "example.com", "lan"}, {"lan"}, id="a local domain"),
+        pytest.param({"com", "example.com", "lan"}, {"example.com", "lan"}, id="cached NSEC records"),
+        pytest.param({"example.com", "lan"}, {"lan"}, id="a filter"),
+        pytest.param({"lan"}, set(), id="an upstream without the Internet"),
+    ],
+)
+def test_a_resolver_is_judged_by_the_most_telling_domain_that_any_answers(bench, working, cut_off):
+    domains = {SERVER: working, OTHER: working}
+
+    def respond(address, query):
+        domain = dns.message.from_wire(query).question[0].name.parent().to_text(omit_final_dot=True)
+        return respond_with(NXDOMAIN if domain in domains[address] else REFUSED, query)
+
+    for address in domains:
+        bench.resolve(address, functools.partial(respond, address))
+    bench.start({one: UpstreamCheck(Endpoint(one, 53), ("com", "example.com", "lan"), "dns") for one in domains})
+    bench.run_until(lambda: len(bench.attempts) >= 6)
+    assert all(outcome.ok for _key, outcome in bench.attempts)
+    domains[SERVER] = cut_off
+    bench.run_until(lambda: bench.list_up() == [OTHER])
+    domains[SERVER] = working
+    bench.run_until(lambda: bench.list_up() == [SERVER, OTHER])
+
+
 def test_one_failed_query_of_the_working_resolver_does_not_let_the_other_back(bench):
     single_failure = []
     bench.resolve(SERVER, lambda query: respond_with(REFUSED, query))
     bench.resolve(OTHER, lambda query: respond_with(single_failure.pop() if single_failure else NXDOMAIN, query))
-    bench.start({address: UpstreamCheck(Endpoint(address, 53), "example.com", "dns") for address in (SERVER, OTHER)})
+    bench.start({address: UpstreamCheck(Endpoint(address, 53), ("example.com",), "dns") for address in (SERVER, OTHER)})
     bench.run_until(lambda: bench.list_up() == [OTHER])
     bench.attempts.clear()
     single_failure.append(REFUSED)
@@ -188,6 +217,7 @@ TRACKED = """vrrp_track_check dns {{
   UPSTREAM_CHECK {{
     connect_ip {address}
     connect_port 53
+    name example.com
     delay_loop 0.06
   }}
 }}

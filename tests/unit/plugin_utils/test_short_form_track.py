@@ -339,6 +339,6 @@ def test_each_remedy_for_a_database_without_a_check_is_accepted(kind, engine, pl
 )
 def test_a_resolver_is_asked_for_its_upstream_only_if_a_pair_without_one_keeps_its_vip(track, domains, yields):
     (block,) = read_document(f"track: {{{track}}}").vrrp_track_checks
-    assert [own.name for own in block.checks if own.keyword == "UPSTREAM_CHECK"] == domains
+    assert [own.fallback_name for own in block.checks if own.keyword == "UPSTREAM_CHECK"] == domains
     assert bool(block.yield_on_failure) == yields
     assert "useless-option" not in list_codes(f"track: {{{track}}}")

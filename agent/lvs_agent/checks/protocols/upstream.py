@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class UpstreamCheck:
-    """One UPSTREAM_CHECK. service: the same for the servers that are compared."""
+    """One UPSTREAM_CHECK. domains: the most telling one first. service: the same for the servers that are compared."""
 
     endpoint: Endpoint
-    domain: str
+    domains: tuple[str, ...]
     service: str
     may_fail_alone: bool = False
     """For a tracked check with yield_on_failure, where VRRP compares the hosts."""
@@ -27,7 +27,8 @@ class UpstreamCheck:
     steps = 1
     protocol = 0
 
-    def exchange(self, token: int) -> Exchange:
+    def exchange(self, token: int, choice: int = 0) -> Exchange:
         """Start a query for a new name. That it does not exist is an answer too, which only the upstream can give."""
-        name = f"lvs-check-{token:08x}.{self.domain.strip('.')}"
-        return Query(token & 0xFFFF, "A", name, shown_name=f"*.{self.domain.strip('.')}", good_code=NXDOMAIN)
+        domain = self.domains[choice].strip(".")
+        name = f"lvs-check-{token:08x}.{domain}"
+        return Query(token & 0xFFFF, "A", name, shown_name=f"*.{domain}", good_code=NXDOMAIN)

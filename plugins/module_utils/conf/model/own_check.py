@@ -193,9 +193,11 @@ class UpstreamCheck(OwnCheck):
 
     keyword: ClassVar[str] = "UPSTREAM_CHECK"
     ip_protocol: ClassVar[str] = "udp"
-    DOMAIN: ClassVar[str] = "example.com"
+    DOMAINS: ClassVar[tuple[str, ...]] = ("com", "example.com")
+    """A resolver can deny new names in a signed zone from its cache (RFC 8198), but not in com, which uses opt-out."""
 
-    name: str | None = key(Word(_MAX_NAME_LENGTH), "domain in which the names lie", default=DOMAIN)
+    name: str | None = key(Word(_MAX_NAME_LENGTH), "domain in which the names lie (default: com, or else example.com)")
+    fallback_name: str | None = key(Word(_MAX_NAME_LENGTH), "domain to use if no server has ever answered for those")
 
 
 OWN_CHECKS = (

@@ -45,7 +45,7 @@ TRACKED_UPSTREAM_TIMERS = {word: UPSTREAM_TIMERS[word] for word in ("delay_loop"
 _OPTIONS = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
-    "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.name"),
+    "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.fallback_name"),
     "patroni": ("HTTP_GET.connect_port", "SSL_GET.connect_port"),
     "login": ("PGSQL_CHECK.login", "MYSQL_CHECK.login", "REDIS_CHECK.login"),
     "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
@@ -102,7 +102,7 @@ def make_upstream_check(application_check: Block, written: Block, timers: Block)
     for word in options.keys() & written.keys():  # the service's timers can only make it gentler
         if isinstance(written[word], (int, float)):
             options[word] = max(options[word], written[word])
-    return {"UPSTREAM_CHECK": {"name": written["query"], **options} if "query" in written else options}
+    return {"UPSTREAM_CHECK": {"fallback_name": written["query"], **options} if "query" in written else options}
 
 
 def spare_upstream(conditions: Block, written: Block) -> Block:
