@@ -105,7 +105,7 @@ def test_the_simulated_grpc_server_is_understood(proofs):
 def test_there_is_a_proof_for_every_kind_of_check(proofs):
     assert set(proofs) == set(CHECKS)
     proven = {type(proof.check) for proof in proofs.values()}
-    assert {kind.__name__ for kind in set(TASKS) - proven} == {"AgentCheck", "MiscCheck"}
+    assert {kind.__name__ for kind in TASKS if not issubclass(kind, tuple(proven))} == {"AgentCheck", "MiscCheck"}
 
 
 def test_each_url_is_proven_by_itself_and_once(proofs):
