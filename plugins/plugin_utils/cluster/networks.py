@@ -98,12 +98,14 @@ class Resolver:
             vip, place = parse_vip(item), f"{path}.virtual_ipaddress[{number}]"
             if vip is None:
                 continue
-            link = self._find_link(vip, stated, place) or Link(stated or AUTO, ipaddress.ip_network(vip))
-            if link in self._links:
+            device = _read_device(item) if stated else ""
+            link = self._find_link(vip, device or stated, place) or Link(stated or AUTO, ipaddress.ip_network(vip))
+            is_routers = link in self._links and device in ("", stated)
+            if is_routers:
                 self.networks.setdefault(str(instance.get("name")), link.network)
             if interface == AUTO:
                 interface = link.interface
-            elif link.interface != interface and link in self._links:
+            elif link.interface != interface and is_routers:
                 message = f"on {self._host} it belongs on {link.interface}, but its virtual router is on {interface}"
                 self._refuse(place, message, f"write it as {{address: {vip}, virtual_router_id: NUMBER}}")
             if isinstance(item, str):
@@ -193,6 +195,12 @@ def find_router_family(router: Block) -> int:
         address = str(item.get("address") if isinstance(item, dict) else item).strip().partition(" ")[0]
         return 6 if ":" in address else 4
     return 4
+
+
+def _read_device(item: object) -> str:
+    """Return the `dev` of a line of virtual_ipaddress, or ''."""
+    words = item.split() if isinstance(item, str) else []
+    return words[words.index("dev") + 1] if "dev" in words[:-1] else ""
 
 
 def _has_auto(instance: Block) -> bool:

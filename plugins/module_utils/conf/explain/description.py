@@ -36,6 +36,14 @@ either, so it counts as a check of a role until you say which it is.
 + vip: 192.0.2.80
 + track: {port: 9000, path: /check, fail_open: true}
 
+@ silent-network
+These VIPs are in different networks and move together, as on a pair of routers. A wrong VLAN or a hung switch can cut
+the master off from one network, while its link stays up. Its adverts still arrive on the other, so no backup takes
+over. With a host to ping in each network, the director that reaches more of them gets the VIPs.
+- vip: [192.0.2.80/24, 10.1.0.254/24]
++ vip: [192.0.2.80/24, 10.1.0.254/24]
++ track: {ping: [192.0.2.254, 10.1.0.10]}
+
 @ pair-or-replica
 A MySQL replica accepts writes by default, and so does each half of a pair that replicates in both directions. A write
 to a replica is lost, so clients move only to a server that the check knows to be half of a pair, or to be promoted. It

@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     connections,
     hints,
+    host_tracks,
     keys,
     services,
     tracking,
@@ -43,6 +44,7 @@ _TRACKERS = ("track_", "vrrp_script", "vrrp_track_", "bfd_instance")
 _TRACKED_LISTS = ("track_check", "track_script")
 _OTHER_CHECKS = (*_TRACKED_LISTS, "track_process", "track_file")
 """Nothing says whether these ask for a role."""
+_NOTIFY_KEYS = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_stop")
 _GROUP = "VIPS"
 _FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
 """Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
@@ -118,7 +120,8 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
     groups = _group_by_track(reading, description, addresses)
     balances = bool(description.get("services")) or _has_blocks(config, "virtual_server")
     syncs = balances and is_on(config["peer_link"])
-    hands_over = syncs and not any(group.tracks for group in groups) and not reading.has_keepalived
+    has_checks = any(track.host_key != "ping" for group in groups for track in group.tracks)
+    hands_over = syncs and not has_checks and not reading.has_keepalived
     common: Block = {"version": 3, "advert_int": _FAST_ADVERTS if hands_over else _USUAL_ADVERTS}
     if reading.has_keepalived and "garp_master_refresh" not in str(config.get("global_defs")):
         common["garp_master_refresh"] = _KEEPALIVED_REFRESH
@@ -144,12 +147,15 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
                 _choose_on_move(group, has_link=is_on(config["peer_link"])), redispatch=True, reply_from_vip=True
             )
         instances = vips.add_instances(reading, config, members, {**defaults, **tracked})
-        for word in tracked.keys() & _TRACKED_LISTS:  # a list of the user's has replaced it
+        host_tracks.check_fit(reading, description, group.tracks, members)
+        for word in tracked.keys() & {*_OTHER_CHECKS, "track_interface"}:  # a list of the user's has replaced it
             for instance in instances:
                 if instance[word] != tracked[word]:
                     instance[word] = [*habits.as_list(instance[word]), *tracked[word]]
         if len(instances) > 1 and not has_preferences and not is_shared:
             _add_sync_group(reading, config, group, instances, has_weights=has_weights)
+            if not balances:  # otherwise the directors compare their services
+                host_tracks.warn_of_silent_network(reading, config, group.tracks, members)
             is_alone = len(groups) == 1 and not _has_blocks(description, "vrrp_instance")
             if syncs and is_alone and "directors" not in description:
                 _add_sync_daemon(config, instances[0])
@@ -204,7 +210,14 @@ def _add_sync_group(
     block: Block = {"name": f"{_GROUP}{group.suffix}", "group": [instance["name"] for instance in instances]}
     if has_weights:
         block["sync_group_tracking_weight"] = True
-    reading.append_block(config, "vrrp_sync_group", block, f"{reading.root}.vip")
+    path = reading.append_block(config, "vrrp_sync_group", block, f"{reading.root}.vip")
+    for word in _NOTIFY_KEYS:  # a script beside `vip` runs once for a move, unless a VIP has one of its own
+        sharing = [instance for instance in instances if word in instance]
+        if len(sharing) > 1 and not any(word in vip.own for vip in group.members):
+            block[word] = sharing[0][word]
+            reading.places[f"{path}.{word}"] = f"{reading.root}.{word}"
+            for instance in sharing:
+                del instance[word]
     own_lists = ([vip.own[word] for word in _TRACKED_LISTS if word in vip.own] for vip in group.members)
     if len({repr(lists) for lists in own_lists if lists}) > 1:
         message = "these VIPs move together, so only a host that passes the checks of all of them gets any"

@@ -51,11 +51,11 @@ def is_health_check(track: Block) -> bool:
 
 
 def names_database(track: Block) -> bool:
-    """Return whether the unit or the port is that of a database. A proxy may have that port too."""
+    """Return whether the unit, the process or the port is that of a database. A proxy may have that port too."""
     if "unit" in track and _PLAIN_UNIT.fullmatch(track_check.unit_name(str(track["unit"]))):
         return False
     ports = [str(kind.port) for kind in TYPES.values() if kind.has_primary]
-    return str(track.get("port")) in ports or bool(re.search(_DATABASES, str(track.get("unit"))))
+    return str(track.get("port")) in ports or bool(re.search(_DATABASES, str(track.get("unit", track.get("process")))))
 
 
 def find_unknown_part(track: Block) -> str:

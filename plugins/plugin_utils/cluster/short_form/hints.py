@@ -46,8 +46,15 @@ _OF_SERVICE = {
     "persistence_timeout": ("sticky", "persistence"),
     "snmp_name": ("name",),
 }
-_OF_TRACK = {**_OF_CHECK, "unit": ("service", "services", "systemd", "process", "daemon"), "script": ("command", "cmd")}
-_OF_VIP = {"address": ("ip", "vip"), "virtual_router_id": ("vrid",), "interface": ("dev", "device")}
+_OF_TRACK = {
+    **_OF_CHECK,
+    "unit": ("service", "services", "systemd", "daemon"),
+    "script": ("command", "cmd"),
+    "process": ("processes", "track_process"),
+    "interface": ("interfaces", "dev", "track_interface"),
+    "ping": ("ping_node", "ping_nodes", "gateway"),
+}
+_OF_VIP = {"address": ("ip", "vip"), "virtual_router_id": ("vrid",), "dev": ("device",)}
 _CHECKS = {check.keyword: check for check in model.CHECKS}
 
 

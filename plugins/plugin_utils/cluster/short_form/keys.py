@@ -34,6 +34,7 @@ OF_CLUSTER = {
 
 OF_VIP = {
     "address": Key(("string",), "the address, with or without a prefix length"),
+    "dev": Key(("string",), "the interface that gets the address, if not the one that VRRP uses"),
     "track": Key(OF_CLUSTER["track"].types, "what this VIP follows, in place of the cluster's `track`"),
 }
 """The other keys are the keywords of vrrp_instance."""
@@ -57,6 +58,13 @@ OF_SERVICE = {
 }
 """The other keys are the keywords of virtual_server."""
 
+OF_HOST = {
+    "process": Key(("string", "array"), "the name of a process that must run, or a list of them"),
+    "interface": Key(("string", "array"), "an interface that must be up, or a list of them"),
+    "ping": Key(("string", "array", "boolean"), "addresses to ping: the host that reaches more of them gets the VIPs"),
+}
+"""What `track` can have beside an application's check."""
+
 OF_TRACK = {
     "type": Key(("string",), "the kind of service on the port (default: http with `path`, otherwise tcp)"),
     "port": Key(("integer", "array"), "the port on this host, or a list of them"),
@@ -64,6 +72,7 @@ OF_TRACK = {
         ("boolean",), "true for a check of health, with which all hosts may serve; false for a check of a role"
     ),
     "script": Key(("string", "array"), "a command that must exit with 0"),
+    **OF_HOST,
     **OF_CHECK,
 }
 """The other keys are the keywords of vrrp_track_check."""

@@ -35,7 +35,8 @@ class Reading:
 
     def append_block(self, config: Block, keyword: str, block: Block, origin: str) -> str:
         """Add a block after the user's blocks of that keyword, and return its path. origin: what it stands for."""
-        key = keyword if keyword in config else f"{keyword}s"
+        plural = f"{keyword}es" if keyword.endswith("s") else f"{keyword}s"
+        key = keyword if keyword in config else plural
         config[key] = [*habits.as_list(config.get(key) or None), block]
         path = f"{self.root}.{key}[{len(config[key]) - 1}]"
         self.places[path] = origin

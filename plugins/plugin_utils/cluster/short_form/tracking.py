@@ -9,7 +9,13 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys, primaries
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
+    checks,
+    fail_open,
+    host_tracks,
+    keys,
+    primaries,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
     ServiceType,
@@ -27,8 +33,6 @@ _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
 _SCRIPT_TIMERS = {"interval": 1, "fall": 3, "rise": 2}
 _YIELDING = {"yield_on_failure": True, "yield_after": 3}
 """keepalived's usual script sits out a failure of 2 to 4 s. An application that hangs needs two timeouts anyway."""
-_KEEPALIVED_WEIGHT = -100
-"""keepalived can keep a VIP on a failing host only by a weight. This one reverses the order of up to ten directors."""
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 _BACKSLASH = "%backslash%"
 _RESTORE_BACKSLASHES = ("/bin/bash", "-c", 'printf -v b %q " "; exec "${@//"$0"/"${b% }"}"', _BACKSLASH)
@@ -46,6 +50,9 @@ def add_trackers(
     keywords: Block = {}
     for number, track in enumerate(tracks, 1):
         own_name = name if number == 1 else f"{name}_{number}"
+        if track.host_key:
+            _extend(keywords, host_tracks.add_tracker(reading, config, track, own_name))
+            continue
         defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
         may_guess = is_service_address and not reading.has_keepalived and "client_port" not in track.written
         if may_guess and (port := _find_client_port(track.written)):
@@ -56,13 +63,19 @@ def add_trackers(
             defaults["one_primary"] = True
             primaries.warn_of_pair(reading, kind, track.written, track.path)
         written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
-        for word, value in _add_tracker(reading, config, track, written, own_name).items():
-            keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
+        _extend(keywords, _add_tracker(reading, config, track, written, own_name))
     return keywords
+
+
+def _extend(keywords: Block, more: Block) -> None:
+    for word, value in more.items():
+        keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
 
 
 def has_weight(reading: Reading, track: Track) -> bool:
     """Return whether a failure of this check moves the VIP by preemption."""
+    if track.host_key:
+        return host_tracks.has_weight(reading, track)
     return "weight" in track.written or (reading.has_keepalived and bool(track.fails_open))
 
 
@@ -71,13 +84,15 @@ def may_finish(tracks: Sequence[Track]) -> bool:
 
     Two databases that are both healthy must still not take writes at the same time.
     """
-    return bool(tracks) and all(track.is_of_health and not fail_open.names_database(track.written) for track in tracks)
+    applications = [track for track in tracks if track.host_key in ("", "process")]
+    is_database = any(fail_open.names_database(track.written) for track in applications)
+    return bool(applications) and all(track.is_of_health for track in applications) and not is_database
 
 
 def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Block:
     """Return the keywords that make a check fail open, if it should. Without them, a failure is a FAULT."""
     if reading.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
-        return {"weight": _KEEPALIVED_WEIGHT} if track.fails_open else {}
+        return {"weight": host_tracks.FAIL_OPEN_WEIGHT} if track.fails_open else {}
     if track.fails_open is None and "yield_on_failure" not in track.written:
         if not may_yield or "weight" in track.written:
             return {}

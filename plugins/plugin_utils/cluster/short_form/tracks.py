@@ -37,12 +37,20 @@ class Track(NamedTuple):
     """None: the user has not said it."""
 
     @property
+    def host_key(self) -> str:
+        """`process`, `interface` or `ping`, if it has that in place of a check; or ''."""
+        return next((key for key in keys.OF_HOST if key in self.written), "")
+
+    @property
     def is_of_health(self) -> bool:
         """Whether it watches an application that is the same on every host. The user's word comes first."""
         if self.fails_open is not None:
             return self.fails_open
         if "yield_on_failure" in self.written:
             return is_on(self.written["yield_on_failure"])
+        if self.host_key == "process":  # a program mostly has the name of its unit
+            names = habits.as_list(self.written["process"])
+            return all(fail_open.is_health_check({"unit": name}) for name in names)
         return fail_open.is_health_check(self.written)
 
 
@@ -52,8 +60,29 @@ def read_tracks(reading: Reading, value: object, path: str) -> list[Track]:
     for item, place in list_items(value if is_on(value) else None, path):
         written = _read_item(reading, item, place)
         choice = habits.truth(written.pop("fail_open", None))
+        of_host, written = _split_host_keys(reading, written, place)
         tracks += [Track(_add_type(reading, part, place), place, choice) for part in _split_lists(written) if part]
-    return tracks
+        tracks += [Track(part, place, choice) for part in of_host]
+    return sorted(tracks, key=lambda track: bool(track.host_key))  # so that these rename no check
+
+
+def _split_host_keys(reading: Reading, written: Block, path: str) -> tuple[list[Block], Block]:
+    """Return a mapping for each key of keys.OF_HOST, and what remains for a check."""
+    weight = {"weight": written["weight"]} if "weight" in written else {}
+    parts = [{key: written[key], **weight} for key in keys.OF_HOST if written.get(key) is not None]
+    rest = {key: value for key, value in written.items() if key not in keys.OF_HOST}
+    for key in (key for key in ("process", "interface") if written.get(key) is not None):
+        for item, place in list_items(written[key] or [written[key]], f"{path}.{key}"):
+            if not isinstance(item, str) or len(item.split()) != 1:  # an argument can be a password
+                remedy = f"write a name without blanks, or a list of names; track_{key} beside `vip` has more options"
+                reading.refuse("bad-value", place, f"this is not the name of one {key}", remedy)
+    if len(rest) == len(written) or "script" in rest or not SCRIPT_KEYS.issuperset(rest):
+        return parts, rest
+    used = () if written.keys().isdisjoint(("process", "interface")) else ("weight",)
+    for key in (key for key in rest if key not in used):
+        message = f"it has no effect on {' or '.join(word for word in keys.OF_HOST if word in written)}"
+        reading.warn("keyword-without-effect", f"{path}.{key}", message, "remove it")
+    return parts, {}
 
 
 def _read_item(reading: Reading, item: object, path: str) -> Block:
@@ -72,7 +101,8 @@ def _read_item(reading: Reading, item: object, path: str) -> Block:
         message = f"{quote_value(written['fail_open'])} does not belong here"
         reading.refuse("bad-value", f"{path}.fail_open", message, "write true or false")
     if "script" not in written and SCRIPT_KEYS.issuperset(written.keys() - {"fail_open"}):
-        reading.refuse("missing-keyword", path, "it names nothing to track", "add `unit`, `port`, `path` or `script`")
+        remedy = "add `unit`, `port`, `path`, `script`, `process`, `interface` or `ping`"
+        reading.refuse("missing-keyword", path, "it names nothing to track", remedy)
     return written
 
 

@@ -47,6 +47,7 @@ class Vip(NamedTuple):
     path: str
     track: object = None
     """Its own `track`, as written."""
+    dev: str = ""
 
     @property
     def keywords(self) -> Block:
@@ -70,9 +71,13 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
             remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
             reading.refuse("bad-value", path, f"{quote_value(written)} is not a valid IP address", remedy)
             continue
-        track = own.pop("track", None)
+        track, dev = own.pop("track", None), own.pop("dev", None) or ""
+        if not isinstance(dev, str) or len(dev.split()) > 1:
+            reading.refuse(
+                "bad-value", f"{path}.dev", "this is not the name of one interface", "write one such as eth1"
+            )
         prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
-        vips.append(Vip(parsed.ip, prefix, own, common, path, track))
+        vips.append(Vip(parsed.ip, prefix, own, common, path, track, str(dev)))
         if "virtual_ipaddress" in vips[-1].keywords:
             remedy = f"list all addresses in {key}"
             reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
@@ -134,9 +139,10 @@ def _group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
 
 
 def _format_address(vip: Vip) -> str:
+    line = f"{vip.address}/{vip.prefix} dev {vip.dev}" if vip.dev else f"{vip.address}/{vip.prefix}"
     if vip.address.version == 6:  # as the source of the master's checks, it would get no response from a DR server
-        return f"{vip.address}/{vip.prefix} preferred_lft 0"
-    return f"{vip.address}/{vip.prefix}"
+        return f"{line} preferred_lft 0"
+    return line
 
 
 def _adapt_defaults(defaults: Block, written: Block) -> Block:
