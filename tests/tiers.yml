@@ -409,6 +409,7 @@ tiers:
     test_directors_that_have_lost_*: all
 
   tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
+  tests/lab/vrrp/test_client_request.py: all
   tests/lab/vrrp/test_finishing.py: {"*": all, "test_moves_*[3]": ci, test_a_stopped_agent_*: ci}
   tests/lab/vrrp/test_reset_connections.py:
     "*": all
