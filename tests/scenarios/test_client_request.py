@@ -51,6 +51,7 @@ def test_the_vip_leaves_a_host_whose_site_fails(track, status, limit):
     with start(track) as (site, master, backup):
         master.page_status = status
         site.run_until(lambda: site.list_holders() == [backup], timeout=limit, step=0.5)
+        assert "(a client's request: " in str(master.read_status()["problems"])
 
 
 @pytest.mark.parametrize("seconds", [9, 11, 12, 13, 14, 15, 30])

@@ -216,9 +216,10 @@ class Verdicts:
         }
 
     def describe(self, name: str) -> str:
-        """The last result of each condition."""
-        texts = ((each.label, self._results[name, each].text) for each in self._plans[name].conditions)
-        return "; ".join(f"{label}: {text}" for label, text in texts if text)
+        """The last result of each condition, those that are down first."""
+        results = [(each.label, self._results[name, each]) for each in self._plans[name].conditions]
+        results.sort(key=lambda item: item[1].score.verdict is not False)
+        return "; ".join(f"{label}: {result.text}" for label, result in results if result.text)
 
 
 def identify_condition(name: str, plan: TrackCheck, condition: Condition) -> str:

@@ -61,16 +61,21 @@ def probes_are_valid(context: RuleContext) -> None:
         if protocol not in (None, "TCP") and (server.group is None or server.protocol):
             message = f"probe sends HTTP, and this service has the protocol {protocol}"
             context.error("bad-request", message, server, "probe", help_text="remove it, or put it into a TCP service")
-        if probe.path is not None and not re.fullmatch(r"/[!-~]*", probe.path):
-            help_text = "begin it with /, and encode spaces and special characters as in a URL, such as %20"
-            context.error("bad-request", "this is not a valid URL path", probe, "path", help_text=help_text)
-        if probe.virtualhost is not None and not re.fullmatch(r"[\w\[][\w.:\]-]*", probe.virtualhost, re.ASCII):
-            help_text = "write a name in ASCII, such as www.example.com"
-            context.error("bad-request", "this is not a valid host name", probe, "virtualhost", help_text=help_text)
+        check_page(context, probe)
         ranges = _list_port_ranges(context.document, server)
         if probe.port and not any(first <= probe.port <= last for first, last in ranges):
             message = f"the service has no port {probe.port}"
             context.error("bad-request", message, probe, "port", help_text="name a port to which clients connect")
+
+
+def check_page(context: RuleContext, block: model.Probe | model.VrrpTrackCheck) -> None:
+    """Report a path or a name that cannot stand in a client's request."""
+    if isinstance(block, model.Probe) and block.path is not None and not re.fullmatch(r"/[!-~]*", block.path):
+        help_text = "begin it with /, and encode spaces and special characters as in a URL, such as %20"
+        context.error("bad-request", "this is not a valid URL path", block, "path", help_text=help_text)
+    if block.virtualhost is not None and not re.fullmatch(r"[\w\[][\w.:\]-]*", block.virtualhost, re.ASCII):
+        help_text = "write a name in ASCII, such as www.example.com"
+        context.error("bad-request", "this is not a valid host name", block, "virtualhost", help_text=help_text)
 
 
 def _list_port_ranges(document: model.Document, server: model.VirtualServer) -> list[tuple[int, int]]:

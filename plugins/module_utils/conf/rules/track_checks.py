@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from .. import model
@@ -66,7 +67,17 @@ def conditions_are_usable(context: RuleContext) -> None:
         for check in block.checks:
             _check_fits(context, check)
         for rule in _CHECK_RULES:
-            rule(context, *track_check.as_servers(block))
+            rule(context, *track_check.as_servers(replace(block, virtualhost=None)))  # it is reported at its own line
+        _check_client_request(context, block)
+
+
+def _check_client_request(context: RuleContext, block: model.VrrpTrackCheck) -> None:
+    requests.check_page(context, block)
+    if block.probe is not None:
+        requests.check_page(context, block.probe)
+        if not block.probe.port and not block.client_port:
+            help_text = "write the port that clients use as client_port"
+            context.error("bad-request", "probe has no port to ask", block, "probe", help_text=help_text)
 
 
 def patience_has_a_use(context: RuleContext) -> None:

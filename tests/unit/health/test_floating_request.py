@@ -1,0 +1,93 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The client's request to a floating IP: what is sent, and what the verdict makes of it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+
+from lvs_agent.measure.messages import Probing, mark_pages, unmark_pages
+
+from .clusters import VIP, WEB, Cluster, router
+from .test_measured import measurement, plan, survey_of
+
+SERVES, FAILS = "the cluster serves", "the cluster DOES NOT SERVE"
+UNKNOWN = "the cluster holds its VIPs, but no request has shown that it serves"
+
+
+def write_file(lines, check="HTTP_GET {, connect_port 80, url {, path /health, }, }"):
+    block = f"vrrp_track_check web {{, {lines}, {check}, }}, ".replace(", ", "\n")
+    return block + router("track_check {\nweb\n}")
+
+
+@pytest.mark.parametrize(
+    ("lines", "check", "kind", "start", "tls_name"),
+    [
+        ("client_port 80", "TCP_CHECK {, connect_port 80, }", "http", f"GET / HTTP/1.1\r\nHost: {VIP}\r\n", None),
+        ("client_port 443, virtualhost a.example", "unit x", "http", "GET / HTTP/1.1\r\nHost: a.example", "a.example"),
+        ("client_port 81", "SSL_GET {, connect_port 81, url {, path /up, }, }", "http", "GET / ", ""),
+        ("client_port 443", "HTTP_GET {, connect_port 443, url {, path /up, }, }", "http", "GET / ", None),
+        ("probe {, port 81, path /cart, }", "unit x", "page", "GET /cart ", None),
+        (
+            "client_port 80",
+            "HTTP_GET {, connect_port 80, proxy_protocol v1, url {, path /, }, }",
+            "handshake",
+            "",
+            None,
+        ),
+        ("client_port 25", "SMTP_CHECK {, connect_port 25, }", "exchange", "", None),
+        ("client_port 3306", "TCP_CHECK {, connect_port 3306, }", "half-open", "", None),
+        ("client_port 5000", "TCP_CHECK {, connect_port 5000, }", "handshake", "", None),
+    ],
+)
+def test_the_request(lines, check, kind, start, tls_name):
+    (target,) = plan(write_file(lines, check))
+    request = target["request"]
+    assert (request["kind"], request["tls_name"]) == (kind, tls_name)
+    assert bytes.fromhex(request["payload"]).decode().startswith(start)
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ("client_port 80, virtualhost https://a.example/", "this is not a valid host name"),
+        ("client_port 80, probe {, path cart, }", "this is not a valid URL path"),
+        ("probe {, path /cart, }", "probe has no port to ask"),
+    ],
+)
+def test_a_request_that_cannot_be_sent_is_refused(lines, message):
+    findings = conf.read(write_file(lines), "keepalived.conf").findings
+    assert [finding.message for finding in findings if finding.code == "bad-request"] == [message]
+
+
+ERROR = {**measurement(0), "result": "bad-response", "kind": "bad-response", "detail": "HTTP status 503", "status": 503}
+EXPIRED = {**ERROR, "detail": "the certificate expired", "status": 0}
+
+
+@pytest.mark.parametrize(
+    ("lines", "row", "has_passed", "headline", "codes"),
+    [
+        ("client_port 80", measurement(6), False, SERVES, []),
+        ("client_port 80", {**measurement(6), "detail": "TLS error"}, False, SERVES, []),
+        ("client_port 0", None, False, UNKNOWN, []),
+        ("client_port 80", measurement(0), False, FAILS, ["probe-failed"]),
+        ("client_port 80", ERROR, False, UNKNOWN, ["probe-inconclusive"]),
+        ("client_port 80", ERROR, True, FAILS, ["probe-failed"]),
+        ("client_port 80, probe {, }", ERROR, False, FAILS, ["probe-failed"]),
+        ("client_port 80, virtualhost a.example", EXPIRED, False, FAILS, ["probe-failed"]),
+    ],
+)
+def test_the_verdict_says_serves_only_after_a_request(lines, row, has_passed, headline, codes):
+    cluster = Cluster(write_file(lines))
+    cluster.director("d1")["agent_view"] = {"checks_pass": {}, "has_passed": {WEB: has_passed}, "clients_connect": []}
+    verdict = judge_cluster(survey_of(cluster, d2=row))
+    assert (verdict.lines[0], [problem.code for problem in verdict.problems]) == (headline, codes)
+
+
+def test_a_syn_of_the_last_release_does_not_count_as_a_page():
+    message = Probing(1, counts={WEB: 1, "TCP 192.0.2.80:25": 1})
+    assert WEB not in mark_pages(message, {WEB}).counts
+    assert unmark_pages(mark_pages(message, {WEB}), {WEB}) == message
+    assert unmark_pages(message, {WEB}).counts == {"TCP 192.0.2.80:25": 1}
