@@ -96,9 +96,9 @@ parts:
     title: a floating IP on whole hosts
     paths: [tests/lab/floating]
     lane: hosts
-    alone: [test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
+    alone: [test_page_one_host.py, test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
     needs: [hosts]
-    setup: [venv, image, deb, newkernel, chromium]
+    setup: [venv, image, deb, onehost, newkernel, chromium]
     prints_measurements: true
   interop: {title: VRRP together with FRR, paths: [tests/lab/interop], lane: timed, setup: [frr]}
   monitoring:
@@ -263,6 +263,7 @@ tiers:
     test_after_random_faults_*: all
     test_after_random_faults_*[0-*: ci
   tests/scenarios/test_degraded.py: ci
+  tests/scenarios/test_floating_units.py: {"*": ci, test_a_fault_of_all_*: all, test_a_death_*: all, "test_a_death_*[0-plain]": ci}
   tests/scenarios/test_yield_on_failure.py: {"*": ci, test_a_failing_backup_*: quick}
   tests/scenarios/test_lease.py: {"*": ci, test_the_moves_stop_*: all, "test_the_moves_stop_*[-priorities0*": ci}
   tests/scenarios/test_cluster.py:
@@ -456,6 +457,7 @@ tiers:
     test_scenario[agent-real_server_killed]: all
     test_scenario[keepalived-stop]: all
   tests/lab/drills/test_healthy.py: soak
+  tests/lab/floating/test_page_one_host.py: {"*": soak, "test_a_recipe_*[postfix]": all}
   tests/lab/floating/test_recipe_soak.py: soak
   tests/lab/floating/test_recipe_times.py: {test_the_other_host_answers_sooner_*: soak}
   tests/lab/floating/test_soak_on_hosts.py: soak

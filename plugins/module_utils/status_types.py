@@ -157,6 +157,14 @@ class Acquisition(_Acquisition, total=False):
     output: str
 
 
+class FloatingUnits(TypedDict):
+    """The units of `run`. `state`: stopped, waiting, starting, running, failed or stopping. `last`: their failure."""
+
+    units: list[str]
+    state: str
+    last: str
+
+
 class VrrpRouters(TypedDict):
     """What the virtual routers report."""
 
@@ -165,6 +173,7 @@ class VrrpRouters(TypedDict):
     mastership: dict[str, Request]
     returning: Mapping[str, Mapping[str, float]]
     acquisitions: Mapping[str, Acquisition]
+    units: Mapping[str, FloatingUnits]
     tracking: Mapping[str, Tracker]
     notify_fifo: object
     lateness_seconds: float

@@ -21,6 +21,12 @@ def test_the_link_does_no_harm(seed):
     assert judge.find_violation(schedule.draw(seed)) == ""
 
 
+@pytest.mark.parametrize("seed", range(4))
+def test_units_run_on_one_host_and_serve(seed):
+    with take_shortcuts():
+        assert judge.find_violation(schedule.draw(seed, schedule.THEMES[-1:])) == ""
+
+
 def test_the_shortcuts_change_no_result():
     drawn = REGRESSIONS["one outage for another"]
     with take_shortcuts():

@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import r
 
 from ..monitoring import problems
 from ..monitoring import status_words as words
-from ..monitoring.status_parts import read_acquisitions, read_directors, read_instances, read_vip_states
+from ..monitoring.status_parts import read_acquisitions, read_directors, read_instances, read_units, read_vip_states
 from ..monitoring.status_tracking import describe_last
 from ..monitoring.status_words import BAD, DOUBT, GOOD, QUIET, State, duration
 from ..problem import CRITICAL
@@ -196,6 +196,12 @@ def _add_routers(screen: Screen, status: Status, *, verbose: bool) -> None:
         if verbose or last or state.kind == BAD:
             acquired.append([name, state, f"runs {acquisition['runs']}", last])
     screen.add_section("Acquire", acquired)
+
+    units: list[Row] = []
+    for name, group in read_units(status).items():
+        kind = {"running": GOOD, "stopped": QUIET, "failed": BAD}.get(group["state"], DOUBT)
+        units.append([name if len(instances) > 1 else "", ", ".join(group["units"]), State(group["state"], kind)])
+    screen.add_section("Units", units)
 
 
 def _instance(name: str, instance: Instance, request: Request | None, *, verbose: bool) -> Row:

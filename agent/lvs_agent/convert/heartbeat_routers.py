@@ -23,6 +23,7 @@ nothing changes if both lose all."""
 MAX_PINGS = 4
 STORAGE = {"Filesystem", "drbddisk", "drbdupper", "MailTo", "LVM", "Raid1", "ServeRAID"}
 RESOURCE_D = "/etc/ha.d/resource.d"
+INIT_D = "/etc/init.d/"
 BUNDLED_SCRIPTS = {
     "AudibleAlarm", "Delay", "ICP", "IPsrcaddr", "LinuxSCSI", "OCF", "SendArp", "WAS", "WinPopup", "Xinetd", "apache",
     "db2", "hto-mapfuncs", "ids", "portblock",
@@ -155,6 +156,12 @@ def _script_path(name: str) -> str:
     return name if name.startswith("/") else f"{RESOURCE_D if name in BUNDLED_SCRIPTS else '/etc/init.d'}/{name}"
 
 
+def _is_service(resource: Resource) -> bool:
+    """Whether it is an init script without arguments. systemd has a unit of the same name for each."""
+    is_init_script = _script_path(resource.name).startswith(INIT_D) and not resource.arguments
+    return is_init_script and bool(re.fullmatch(r"[\w.-]+", resource.name.removeprefix(INIT_D), re.ASCII))
+
+
 def _convert_address(resource: Resource, names: Names) -> str:
     """Convert IP[/LENGTH[/INTERFACE[:LABEL]][/BROADCAST]] to a line of virtual_ipaddress."""
     address, *parts = "/".join(resource.arguments).split("/")
@@ -178,7 +185,8 @@ def _convert_address(resource: Resource, names: Names) -> str:
 
 
 def _convert_other_resources(source: Source, group: Group, router: Settings) -> None:
-    """Convert other resources to notify scripts; those that need fencing are not converted."""
+    """Convert other resources to `run` or to notify scripts; those that need fencing are not converted."""
+    units: list[str] = []
     scripts: list[list[str]] = []
     for resource in group.resources:
         if resource.name in ADDRESSES or resource.name == "ldirectord":
@@ -189,12 +197,21 @@ def _convert_other_resources(source: Source, group: Group, router: Settings) -> 
         elif resource.name == "LVSSyncDaemonSwap":
             interface = resource.arguments[1] if len(resource.arguments) > 1 else router["interface"]
             router["lvs_sync"] = f"{interface} {router['name']}"
+        elif _is_service(resource):
+            units.append(resource.name.removeprefix(INIT_D).removesuffix(".sh"))
         else:
             scripts.append([_script_path(resource.name), *resource.arguments])
+    if units:
+        router["run"] = units
+        source.warn(
+            DIFFERENT, group.line, f"{', '.join(units)}: run as systemd units, whose failure moves the addresses",
+            f"a script in {RESOURCE_D} needs a unit of its name; keepalived does not know run",
+        )  # fmt: skip
     if not scripts:
         return
+    order = ", and they keep no order with the units" if units else ""
     source.warn(
-        DIFFERENT, group.line, "scripts start and stop with the state; their exit status is ignored",
+        DIFFERENT, group.line, f"scripts start and stop with the state; their exit status is ignored{order}",
         f"check their paths: heartbeat takes a script from {RESOURCE_D} if it is there;"
         " keep those files when you uninstall heartbeat",
     )  # fmt: skip

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
         Acquisition,
         Announced,
+        FloatingUnits,
         Instance,
         Readiness,
         Service,
@@ -29,6 +30,12 @@ def read_trackers(status: Status) -> Mapping[str, Tracker]:
     """The tracked objects by kind and name, such as `script web`."""
     vrrp = status.get("vrrp")
     return (vrrp.get("tracking") if vrrp else None) or {}
+
+
+def read_units(status: Status) -> Mapping[str, FloatingUnits]:
+    """Return the units of `run`, by the first instance of their sync group."""
+    vrrp = status.get("vrrp")
+    return (vrrp.get("units") if vrrp else None) or {}
 
 
 def read_acquisitions(status: Status) -> Mapping[str, Acquisition]:

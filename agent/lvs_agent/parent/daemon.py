@@ -334,7 +334,7 @@ class Parent:
         if self.stopping:
             return
         self.stopping = True
-        systemd_io.notify("STOPPING=1")
+        systemd_io.notify("STOPPING=1", f"EXTEND_TIMEOUT_USEC={self.settings.stop_timeout * 1e6:.0f}")
         has_addresses = any(child.pid for child in self.children.values() if child.kind.advertises)
         self._stop_children(lambda kind: not (kind.observes or (kind.fills_table and has_addresses)))
         self._reap()

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, floating_units
 
 from ..paths import RUN
 from ..peers.takeover import MAX_HANDOVER_DURATION
@@ -22,6 +22,8 @@ VRRP_PARTS = ("vrrp_instances", "static_ipaddress", "static_routes", "static_rul
 """The parts of a document that the VRRP process handles."""
 STOP_TIMEOUT = 10.0
 """The default time in seconds for the children to stop."""
+UNIT_STOP_TIMEOUT = 90.0
+"""Seconds more for each unit of `run`: systemd's default."""
 ANNOUNCE_DELAY = 10.0
 """The default of announce_delay."""
 _FORMS = {8: "%H:%M:%S", 17: "%y-%m-%d %H:%M:%S", 19: "%Y-%m-%d %H:%M:%S"}
@@ -68,6 +70,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
     if marker == "":
         marker = f"{RUN}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
     handover = MAX_HANDOVER_DURATION if glob.peer_key else 0.0
+    units = UNIT_STOP_TIMEOUT * len(floating_units.list_units(document))
     return ParentSettings(
         startup=owned(glob.startup_script),
         startup_limit=float(glob.startup_script_timeout or 10),
@@ -77,7 +80,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
         timetable=glob.reload_time_file or "",
         repeat=bool(glob.reload_repeat),
         report=glob.reload_check_config or "",
-        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob) + handover,
+        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob) + handover + units,
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
         ipvs_optional=bool(glob.ipvs_optional),

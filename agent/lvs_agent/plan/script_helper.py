@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def is_needed_by_vrrp(plan: Plan) -> bool:
-    """Whether the VRRP process may run a script or nft, reset connections, or send a mail."""
+    """Whether the VRRP process may run a script or nft, reset connections, start units, or send a mail."""
     process = plan.process
     if process.nice is not None or process.cpus or process.pipes:
         return True
@@ -27,7 +27,7 @@ def is_needed_by_vrrp(plan: Plan) -> bool:
         return True
     if plan.tracking.scripts or plan.no_accept.addresses:
         return True
-    if any(instance.commands is not None or instance.ends_connections for instance in plan.instances.values()):
+    if any(each.commands is not None or each.units or each.ends_connections for each in plan.instances.values()):
         return True
     notified = [*(instance.scripts for instance in plan.instances.values()), *(group.scripts for group in plan.groups)]
     return any(scripts.by_notice or scripts.always for scripts in notified)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translates the document to the VRRP child's plan: instances, sync groups, their addresses and scripts. Pure.
 
-vrrp_limits.unsupported reports settings that are not supported.
+vrrp_limits.unsupported reports settings that are not supported. Long because an instance has many settings.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from functools import cached_property
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, floating_units
 
 from ..link.no_accept import NoAcceptFilter
 from ..link.state import Address, Device, KernelObject, Raised, Route, Rule
@@ -59,7 +59,8 @@ class Instance:
     accept it. `track_source`, `needs_peer`: the instance is in FAULT without the configured source address, or without
     a peer. `untracked` objects that are missing are set again only by a reload. `receive_buffer` in bytes, 0 for the
     default. Without `accepts` packets to its addresses are dropped. `refreshes`: see vrrp_process/refresh.py.
-    `commands`: acquire and verify.
+    `commands`: acquire and verify. `units`: those of `run`, also of the other members of its sync group. `watched` is
+    tracked only while this host runs them, and is not part of `tracked`.
     """
 
     name: str
@@ -92,6 +93,8 @@ class Instance:
     refreshes: bool = False
     commands: Commands | None = None
     resets_connections: bool = False
+    units: tuple[str, ...] = ()
+    watched: tuple[Tracked, ...] = ()
     sends_from_vip: bool = False
     finishes_connections: bool = False
 
@@ -204,7 +207,7 @@ def plan(document: model.Document) -> Plan:
         for block in document.vrrp_instances
         if block.virtual_router_id
     }
-    used = frozenset((each.kind, each.name) for instance in instances.values() for each in instance.tracked)
+    used = frozenset((each.kind, each.name) for one in instances.values() for each in (*one.tracked, *one.watched))
     owns = [instance.own for instance in instances.values()]
     static = dict.fromkeys((*(item for each in owns for item in each.holds), *plan_host.static(document)))
     interfaces = {address.interface for instance in instances.values() for address in instance.addresses}
@@ -264,6 +267,9 @@ def _instance(
         tracked = tuple(dict.fromkeys((*members, *plan_tracking.list_tracked_objects(document, group))))
     if any(each.yields for each in tracked) and _has_owner(document, block, group):  # it can only yield by a FAULT
         tracked = tuple(replace(each, yields=False) for each in tracked)
+    units = floating_units.list_units(document, block) if block.run or group is not None else ()
+    watched = _list_watched(document, units, tracked)
+    tracked = tuple(each for each in tracked if each not in watched)
     of_groups = plan_host.track_group_interfaces(document, block.name)
     tracked = plan_tracking.with_carriers(tracked, block, own_interfaces, of_groups)
     if not effective.accept(document, block):
@@ -306,9 +312,22 @@ def _instance(
         accepts=effective.accept(document, block),
         commands=plan_commands(document, block),
         resets_connections=bool(block.reset_connections),
+        units=units,
+        watched=watched,
         sends_from_vip=bool(block.send_from_vip),
         finishes_connections=bool(block.finish_timeout) and not block.reset_connections,
     )
+
+
+def _list_watched(
+    document: model.Document, units: tuple[str, ...], tracked: tuple[Tracked, ...]
+) -> tuple[Tracked, ...]:
+    """The checks of the units themselves, and what the file tracks of them. A weight compares hosts, so all ask."""
+    if not units:
+        return ()
+    watchers = floating_units.list_watchers(document, units)
+    own = (each for each in tracked if (each.kind, each.name) in watchers and not (each.weight or each.reverse))
+    return tuple(dict.fromkeys((*(Tracked("check", unit, 0) for unit in units), *own)))
 
 
 def _ttls(block: model.VrrpInstance) -> Mapping[bytes, tuple[int, int]]:

@@ -57,6 +57,7 @@ class Event(enum.Enum):
     SUCCEEDED = "the command exited with status 0"
     DENIED = "the command exited with status 1"
     BROKE = "the command ended in any other way"
+    LOST = "what an attempt has brought about has ended, as when a unit dies"
     TIMER = "`wake_at` is reached"
 
 
@@ -278,6 +279,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.IDLE, Event.SUCCEEDED): _ignore,
     (State.IDLE, Event.DENIED): _ignore,
     (State.IDLE, Event.BROKE): _ignore,
+    (State.IDLE, Event.LOST): _ignore,
     (State.IDLE, Event.TIMER): _relax_demotion,
     (State.ACQUIRING, Event.BECAME_MASTER): _ignore,
     (State.ACQUIRING, Event.TOOK_BACK): _ignore,
@@ -288,6 +290,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.ACQUIRING, Event.SUCCEEDED): _verify_or(_succeed),
     (State.ACQUIRING, Event.DENIED): _verify_or(_fail_definitely),
     (State.ACQUIRING, Event.BROKE): _verify_or(_fail_definitely),
+    (State.ACQUIRING, Event.LOST): _fail_definitely,
     (State.ACQUIRING, Event.TIMER): _abandon(_verify_or(_fail_definitely)),
     (State.VERIFYING, Event.BECAME_MASTER): _ignore,
     (State.VERIFYING, Event.TOOK_BACK): _ignore,
@@ -298,6 +301,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.VERIFYING, Event.SUCCEEDED): _succeed,
     (State.VERIFYING, Event.DENIED): _fail_definitely,
     (State.VERIFYING, Event.BROKE): _fail,
+    (State.VERIFYING, Event.LOST): _ignore,
     (State.VERIFYING, Event.TIMER): _abandon(_fail),
     (State.ACQUIRED, Event.BECAME_MASTER): _ignore,
     (State.ACQUIRED, Event.TOOK_BACK): _ignore,
@@ -308,6 +312,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.ACQUIRED, Event.SUCCEEDED): _ignore,
     (State.ACQUIRED, Event.DENIED): _ignore,
     (State.ACQUIRED, Event.BROKE): _ignore,
+    (State.ACQUIRED, Event.LOST): _fail_definitely,
     (State.ACQUIRED, Event.TIMER): _check,
     (State.CHECKING, Event.BECAME_MASTER): _ignore,
     (State.CHECKING, Event.TOOK_BACK): _ignore,
@@ -318,6 +323,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.CHECKING, Event.SUCCEEDED): _succeed,
     (State.CHECKING, Event.DENIED): _acquire_again,
     (State.CHECKING, Event.BROKE): _acquire,
+    (State.CHECKING, Event.LOST): _ignore,
     (State.CHECKING, Event.TIMER): _abandon(_acquire),
     (State.FAILED, Event.BECAME_MASTER): _ignore,
     (State.FAILED, Event.TOOK_BACK): _ignore,
@@ -328,6 +334,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.FAILED, Event.SUCCEEDED): _ignore,
     (State.FAILED, Event.DENIED): _ignore,
     (State.FAILED, Event.BROKE): _ignore,
+    (State.FAILED, Event.LOST): _ignore,
     (State.FAILED, Event.TIMER): _acquire,
     (State.CANCELLING, Event.BECAME_MASTER): _take_over_later,
     (State.CANCELLING, Event.TOOK_BACK): _take_over_later,
@@ -338,6 +345,7 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.CANCELLING, Event.SUCCEEDED): _idle,
     (State.CANCELLING, Event.DENIED): _idle,
     (State.CANCELLING, Event.BROKE): _idle,
+    (State.CANCELLING, Event.LOST): _ignore,
     (State.CANCELLING, Event.TIMER): _abandon(_idle),
     (State.RESTARTING, Event.BECAME_MASTER): _ignore,
     (State.RESTARTING, Event.TOOK_BACK): _ignore,
@@ -348,5 +356,6 @@ TABLE: Mapping[tuple[State, Event], Callable[[Acquisition, Settings, float], Ste
     (State.RESTARTING, Event.SUCCEEDED): _acquire,
     (State.RESTARTING, Event.DENIED): _acquire,
     (State.RESTARTING, Event.BROKE): _acquire,
+    (State.RESTARTING, Event.LOST): _ignore,
     (State.RESTARTING, Event.TIMER): _abandon(_acquire),
 }

@@ -34,6 +34,8 @@ class Reason(enum.Enum):
     STANDBY = "standby"
     ACQUIRE_FAILED = "acquire-failed"
     ACQUIRE_RESTED = "acquire-rested"
+    UNIT_FAILED = "unit-failed"
+    UNIT_RESTED = "unit-rested"
     FEWER_PING_NODES = "fewer-ping-nodes"
     TRACKED_FAILS = "tracked-fails"
     FAILS_OPEN = "fails-open"
@@ -148,6 +150,10 @@ RULES: Mapping[Reason, Rule] = {
     Reason.ACQUIRE_FAILED: Rule("acquire has failed", failback=Failback.DELAYED, condition=Condition.DEMOTED),
     Reason.ACQUIRE_RESTED: Rule(
         "acquire failed a while ago", STANDBY + 1, failback=Failback.DELAYED, condition=Condition.DEMOTED
+    ),
+    Reason.UNIT_FAILED: Rule("a unit of `run` has failed", failback=Failback.DELAYED, condition=Condition.DEMOTED),
+    Reason.UNIT_RESTED: Rule(
+        "a unit of `run` failed a while ago", STANDBY + 1, failback=Failback.DELAYED, condition=Condition.DEMOTED
     ),
     Reason.FEWER_PING_NODES: Rule(
         "another director reaches more ping nodes",

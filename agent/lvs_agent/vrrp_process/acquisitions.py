@@ -107,12 +107,32 @@ class Record(NamedTuple):
 
 def parse_record(value: Any) -> dict[str, Record]:
     """Read the records by instance. Raises ValueError, TypeError, LookupError or AttributeError for another form."""
-    records, blank = {}, Acquisition()
+    records = {}
     for name, (fields, errors, fingerprint) in value.items():
-        values = {key: type(getattr(blank, key))(fields[key]) for key in _REMEMBERED}
         texts = {str(keyword): str(text) for keyword, text in errors.items()}
-        records[name] = Record(replace(blank, **values), texts, int(fingerprint))
+        records[name] = Record(load_acquisition(fields), texts, int(fingerprint))
     return records
+
+
+def dump_acquisition(acquisition: Acquisition) -> dict[str, object]:
+    """Return the fields that the next process continues from."""
+    return {key: getattr(acquisition, key) for key in _REMEMBERED}
+
+
+def load_acquisition(fields: Mapping[str, object]) -> Acquisition:
+    """Read such fields. Raises as `parse_record`."""
+    blank = Acquisition()
+    return replace(blank, **{key: type(getattr(blank, key))(fields[key]) for key in _REMEMBERED})
+
+
+def assign_demotion(arbiter: Arbiter, name: str, acquisition: Acquisition, reasons: tuple[Reason, Reason]) -> None:
+    """Give a demoted instance the first reason, after its rest the second, and any other instance neither."""
+    present = reasons[acquisition.is_rested] if acquisition.is_demoted else None
+    if present is not None:
+        arbiter.add(name, present)
+    for reason in reasons:
+        if reason is not present:
+            arbiter.remove(name, reason)
 
 
 class Acquisitions:
@@ -267,13 +287,7 @@ class Acquisitions:
         with arbiter.gather():
             for name, router in self._ports.routers.items():
                 acquisition = self._subjects[router].acquisition if router in self._subjects else Acquisition()
-                present = None
-                if acquisition.is_demoted:
-                    present = Reason.ACQUIRE_RESTED if acquisition.is_rested else Reason.ACQUIRE_FAILED
-                    arbiter.add(name, present)
-                for reason in _DEMOTIONS:
-                    if reason is not present:
-                        arbiter.remove(name, reason)
+                assign_demotion(arbiter, name, acquisition, _DEMOTIONS)
         self._ports.on_change()
 
     def _is_demoted(self, subject: _Subject) -> bool:
@@ -284,7 +298,7 @@ class Acquisitions:
         """Put the record for the next process into the memory."""
         record = {}
         for subject in self._subjects.values():
-            fields = {key: getattr(subject.acquisition, key) for key in _REMEMBERED}
+            fields = dump_acquisition(subject.acquisition)
             if subject.is_changed:  # the next process would not learn that the running command fails
                 fields["is_verified"] = False
             record[subject.name] = fields, subject.errors, subject.fingerprint

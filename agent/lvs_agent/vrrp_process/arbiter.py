@@ -84,9 +84,7 @@ class Arbiter:
         is_new = reason not in texts
         texts[reason] = text or RULES[reason].text
         if is_new and RULES[reason].is_urgent:
-            with self.gather():
-                self._ports.end_takeover(name)
-                self.offer(name)
+            self.give_up(name)
         elif is_new or at_once:
             self.update(name, at_once)
         return is_new
@@ -130,6 +128,12 @@ class Arbiter:
         first.timers = replace(first.timers, asked_at=min(due, first.timers.asked_at))
         self.update(name)
 
+    def give_up(self, name: str) -> None:
+        """Offer at once, even against an operator's takeover."""
+        with self.gather():
+            self._ports.end_takeover(name)
+            self.offer(name)
+
     def take_missed_offer(self, name: str) -> None:
         """Let a backup take the VIPs from a master that is read-only, or has offered them while it was in FAULT."""
         self._find_entry(self._ports.members(name)[0]).declined = Decline.LAST_RESORT
@@ -165,9 +169,7 @@ class Arbiter:
         if fitness is before:
             return
         if fitness is Fitness.DEAD:
-            with self.gather():
-                self._ports.end_takeover(name)
-                self.offer(name)
+            self.give_up(name)
         else:
             self.update(name)
 

@@ -141,6 +141,7 @@ def run(
             *routers.last_resort.list_problems(),
             *routers.primary_role.list_problems(),
             *routers.acquisitions.list_problems(),
+            *routers.units.list_problems(),
             *routers.resets.list_problems(),
             *routers.notices.notifier.list_problems(),
             *dropped.list_problems(routers.links),

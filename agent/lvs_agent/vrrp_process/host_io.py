@@ -8,6 +8,8 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.floating_units_io import find_permits
+
 from ..ipc import memory_io
 from ..link.netlink_io import Monitor, Netlink
 from ..vrrp.listener_io import Listener
@@ -33,10 +35,13 @@ class Host:
     memory: Memory
     clock: Callable[[], float]
     """Returns seconds since the epoch."""
+    permits: str = ""
+    """The folder for the permits of the units of `run`."""
 
     @classmethod
     def open(cls, loop: Loop, scripts: Scripts, handover_path: str) -> Host:
         """Those of this host."""
         memory = memory_io.open_memory(handover_path, "vrrp")
         listeners = Listener(loop), Listener(loop, only_replies=True)
-        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), *listeners, scripts, memory, time.time)
+        permits = find_permits(handover_path)
+        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), *listeners, scripts, memory, time.time, permits)

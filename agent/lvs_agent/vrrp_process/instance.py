@@ -22,8 +22,9 @@ from ..control import events
 from ..fault_cause import Cause, CauseKind
 from ..link import state as link
 from ..link.netlink_io import Batch, Netlink, batch
-from ..vrrp import ah, packet, trailer
+from ..vrrp import ah, handover, packet, trailer
 from ..vrrp.events import Announce, Effect, Notify, RemoveAddresses, SendAdvert, SetAddresses
+from ..vrrp.handover import Phase
 from ..vrrp.router import OWNER, Settings, State, create, wake_at
 from . import discards
 from .announcements import Announcements
@@ -85,6 +86,9 @@ class VirtualRouter:
         self._batches: dict[tuple[Hashable, bool], Batch] = {}
         self._all: dict[bool, Batch] = {}  # all addresses, by `remove`
         self._links: link.Links = {}
+        self.phase: Phase | None = None
+        """With `run`, this decides whether it has its addresses, and the state does not."""
+        self._unwanted: list[tuple[Hashable, ...]] = []  # what it removes when its units have stopped
 
     # interface and addresses
 
@@ -127,6 +131,21 @@ class VirtualRouter:
             and (each.address not in interface.packed or (interface.name in own and not interface.flags & link.IFF_UP))
             and (untracked or each not in self.plan.untracked)
         )
+
+    @property
+    def is_holder(self) -> bool:
+        """Whether it is master, and does not wait for its addresses."""
+        return self.machine.state is State.MASTER and self.phase in (None, Phase.HOLDING)
+
+    def follow_phase(self, phase: Phase | None) -> None:
+        """Make up for the effects that `execute` has held back."""
+        was_holder, self.phase = self.is_holder, phase
+        while self._unwanted and phase in (None, Phase.STOPPED):
+            self._remove(self._unwanted.pop())
+        if self.is_holder and not was_holder:
+            settings = self.plan.settings
+            self._set(settings.addresses)
+            self.execute(Announce(settings.addresses, settings.garp_master_repeat), lambda _notify: None)
 
     def restore_routes(self, *, untracked: bool = False) -> None:
         """Set the routes and rules that are missing. untracked: also those with no_track."""
@@ -284,11 +303,16 @@ class VirtualRouter:
         if isinstance(effect, SendAdvert):
             self.advertise(effect.priority)
         elif isinstance(effect, SetAddresses):
-            self._set(effect.addresses)
+            if self.phase in (None, Phase.HOLDING):
+                self._set(effect.addresses)
         elif isinstance(effect, RemoveAddresses):
-            self._remove(effect.addresses)
+            if self.phase in (Phase.HOLDING, Phase.STOPPING) and not self.is_holder:
+                self.announcements.cancel(effect.addresses)
+                self._unwanted.append(effect.addresses)
+            else:
+                self._remove(effect.addresses)
         elif isinstance(effect, Announce):
-            if self.sending.may_announce(alone=not self.plan.settings.sync):
+            if self.phase in (None, Phase.HOLDING) and self.sending.may_announce(alone=not self.plan.settings.sync):
                 self.announcements.send(effect.addresses, effect.repeat)
         elif isinstance(effect, Notify):
             notify(effect)
@@ -298,6 +322,10 @@ class VirtualRouter:
         self.execute(Announce(self.plan.settings.addresses, 1), lambda _notify: None)
 
     def advertise(self, priority: int) -> None:
+        """Send one advert for the election."""
+        self.send_advert(priority if self.phase is None else handover.avoid_signals(priority))
+
+    def send_advert(self, priority: int) -> None:
         """Send one advert with this priority to the group or to each peer."""
         source = self.place.source
         if self.socket is None or not source:

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Callable
 from ..control import events
 from ..ipc import messages
 from ..vrrp import planned
+from ..vrrp.handover import Phase
 from ..vrrp.reasons import RULES, Condition, Reason
 from ..vrrp.router import Router, State
 
@@ -293,7 +294,8 @@ class Mastership:
             self._answer(number, {"ok": True, "instances": states})
 
     def _is_switching(self, kind: str, name: str, router: Router) -> bool:
-        if router.farewells is not None or router.settle_at is not None:
+        is_handing_over = self.ports.routers[name].phase in (Phase.WAITING, Phase.STOPPING)
+        if is_handing_over or router.farewells is not None or router.settle_at is not None:
             return True
         if kind == "end":
             return self.ports.returning.is_delayed(name)

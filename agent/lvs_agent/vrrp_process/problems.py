@@ -12,6 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rul
 
 from ..link.netlink_io import describe
 from ..problem import Finding, lower_to_warning, make_finding
+from ..vrrp.handover import Phase
 from ..vrrp.router import State
 from . import discards, interface
 from .static_objects import present_addresses
@@ -88,7 +89,9 @@ def _stray_addresses(routers: Routers) -> Iterator[Finding]:
     idle = {
         name: one
         for name, one in routers.routers.items()
-        if one.machine.state in (State.BACKUP, State.FAULT) and one.machine.since < settled
+        if one.machine.state in (State.BACKUP, State.FAULT)
+        and one.machine.since < settled
+        and one.phase is not Phase.STOPPING
     }
     busy = (one for name, one in routers.routers.items() if name not in idle)
     wanted = {*routers.plan.static_objects, *(each for one in busy for each in one.plan.addresses)}

@@ -15,7 +15,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ..control import events
-from ..vrrp.router import State
 
 if TYPE_CHECKING:
     from ..link import state as link
@@ -41,7 +40,7 @@ class Repairs:
         """Schedule repairs after a change of these routers' interfaces or addresses."""
         for router in routers:
             name = router.plan.name
-            missing = router.missing(self._links()) if router.machine.state is State.MASTER else ()
+            missing = router.missing(self._links()) if router.is_holder else ()
             if any(each not in router.kernel.refused for each in missing):
                 self._later(name, FIRST_DELAY)
             elif missing and name not in self._waits:
@@ -66,7 +65,7 @@ class Repairs:
             router.restore_routes(untracked=True)
 
     def _masters(self) -> Iterator[tuple[str, VirtualRouter]]:
-        return ((name, router) for name, router in self._routers.items() if router.machine.state is State.MASTER)
+        return ((name, router) for name, router in self._routers.items() if router.is_holder)
 
     def _later(self, name: str, seconds: float) -> None:
         if self._waits.get(name, math.inf) > seconds:
@@ -77,7 +76,7 @@ class Repairs:
         """Set what is still missing: another program removed it, or the kernel refused it."""
         waited = self._waits.pop(name)
         router = self._routers.get(name)
-        if router is None or router.machine.state is not State.MASTER:
+        if router is None or not router.is_holder:
             return
         missing = router.missing(self._links())
         taken = [each for each in missing if each not in router.kernel.refused]

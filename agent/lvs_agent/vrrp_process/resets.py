@@ -30,8 +30,8 @@ class Resets:
 
     def on_left_master(self, name: str) -> None:
         """Call it after the addresses are removed."""
-        router = self._routers[name]
-        if router.plan.ends_connections:
+        router = self._routers.get(name)
+        if router is not None and router.plan.ends_connections:
             keyword = "reset_connections" if router.plan.resets_connections else "send_from_vip"
             call = functools.partial(
                 end_connections,

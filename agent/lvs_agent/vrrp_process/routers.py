@@ -44,6 +44,7 @@ from ..vrrp.router import State
 from . import acquisitions, advert_relay, arbiter, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
+from .floating_units import JOB_TIMEOUT, FloatingUnits
 from .instance import VirtualRouter
 from .kernel_view import KernelView
 from .last_resort import LastResort
@@ -140,14 +141,10 @@ class Routers:
                 self.primary_role.trust,
             ),
         )
-        self.acquisitions = acquisitions.Acquisitions(
-            loop,
-            host.memory,
-            acquisitions.Ports(self.routers, self._list_members, self.arbiter, self._run, self._save_soon),
-        )
-        self.continuity = Continuity(
-            loop, host.memory, self.routers, self.tracking, self.returning, self.acquisitions.keep_record
-        )
+        ports = acquisitions.Ports(self.routers, self._list_members, self.arbiter, self._run, self._save_soon)
+        self.acquisitions = acquisitions.Acquisitions(loop, host.memory, ports)
+        self.units = FloatingUnits(loop, host, ports, self.tracking, lambda: self.view.reported)
+        self.continuity = Continuity(loop, host.memory, self.routers, self.tracking, self.returning, self._keep_records)
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
         self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.resets = Resets(self.routers, self._start_job)
@@ -209,6 +206,8 @@ class Routers:
                 self._notify(name, Notify(Notice.STOP, router.machine.priority))
             else:
                 self._deliver(name, Shutdown())
+        if not keep:
+            self.loop.run_until(lambda: not self.units.is_stopping, JOB_TIMEOUT)
         self.relay.flush()
         if not keep:
             self.static_objects.release(self.view.read_all())
@@ -327,6 +326,7 @@ class Routers:
         self._arrange_sockets()
         with self.arbiter.gather():
             self.acquisitions.configure()
+            self.units.configure()
             self.link_reasons.apply()
             for name in self.routers:
                 self.arbiter.update(name)
@@ -519,6 +519,7 @@ class Routers:
         for router in list(self.routers.values()):
             if router.plan.tracked:
                 self._apply_tracking(router)
+        self.units.on_verdicts()
 
     def announce(self, name: str) -> None:
         """Send gratuitous ARPs on request, if the router is MASTER."""
@@ -556,6 +557,8 @@ class Routers:
     def _follow_advert(self, router: VirtualRouter, heard: packet.ValidAdvert, now: float) -> None:
         """Act on an advert, or on its copy from the peer link."""
         advert, name = heard.advert, router.plan.name
+        if self.units.on_advert(router, heard.source, advert.priority):
+            return
         priority = advert.priority or self.arbiter.interpret_resignation(name)
         event = _advert_received(priority, advert.interval / 100, heard.source, self.arbiter.scale_skew(name, priority))
         self.returning.check_pause(name, now)
@@ -652,12 +655,14 @@ class Routers:
             self.arbiter.on_moved(each, before[each])
             self.acquisitions.on_moved(self.routers[each], before[each], resumed=isinstance(event, Resume))
             if before[each].state is State.MASTER:
-                self.resets.on_left_master(each)
+                self.units.after_addresses(self.routers[each], functools.partial(self.resets.on_left_master, each))
             elif after[each].state is State.MASTER:
                 self.primary_role.on_master(each)
             self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
+        for each in moved:
+            self.units.on_moved(self.routers[each], resumed=isinstance(event, Resume))
         if moved:
             self._report_soon()
             self.returning.moved({each: before[each].state for each in moved})
@@ -697,6 +702,10 @@ class Routers:
 
     def _save_soon(self) -> None:
         self.continuity.save_soon()
+
+    def _keep_records(self) -> None:
+        self.acquisitions.keep_record()
+        self.units.keep_record()
 
     def _groups(self) -> dict[str, tuple[str, ...]]:
         return {each.name: each.members for each in self.plan.groups}
@@ -741,7 +750,7 @@ class Routers:
             if name in each.members:
                 log.info(events.VRRP_GROUP, each.name, before.value, after.value)
                 if self.continuity.record_notice(f"group {each.name}", name, notice):
-                    self.notices.group(each, notice)
+                    self.units.after_addresses(self.routers[name], functools.partial(self.notices.group, each, notice))
                 self._notified_groups[each.name] = after
 
     def _notify(self, name: str, notify: Notify) -> None:
@@ -756,7 +765,8 @@ class Routers:
         self._notify_fitness_soon(name)
         reason = router.reasons.became_master(router.machine.own) if notice is Notice.MASTER else ""
         state, source = router.machine.state.value, router.place.source
-        self.notices.instance(router.plan, notice, state, notify.priority, source, reason)
+        tell = functools.partial(self.notices.instance, router.plan, notice, state, notify.priority, source, reason)
+        self.units.after_addresses(router, tell)
 
     def _notify_fitness_soon(self, name: str) -> None:
         """Wait for the end of the present event, in which the instance and its group may still change their state."""
@@ -799,6 +809,7 @@ class Routers:
             self._watch_scripts()
         try:
             results = self.acquisitions.take_results(self.scripts.results(), self.scripts.outputs)
+            results = self.units.take_results(results, self.scripts.outputs)
             results = self.resets.take_results(results, self.scripts.outputs)
             self.tracking.ended(self.filter.ended(results), self.scripts.outputs)
         except EOFError:
@@ -808,5 +819,6 @@ class Routers:
             self.tracking.forget_running()
             self.notices.revived()
             self.filter.revived()
+            self.units.on_helper_replaced()
             self.scripts.flush()
             self._watch_scripts()

@@ -31,6 +31,7 @@ def report(routers: Routers) -> VrrpRouters:
                 router,
                 [
                     *(routers.primary_role.describe(router, each) for each in router.plan.tracked),
+                    *map(tracking.describe, routers.units.list_passed(router)),
                     *tracking.describe_left_out(name),
                 ],
                 now,
@@ -50,6 +51,7 @@ def report(routers: Routers) -> VrrpRouters:
         "mastership": routers.mastership.status(),
         "returning": routers.returning.status(),
         "acquisitions": routers.acquisitions.status(),
+        "units": routers.units.status(),
         "tracking": tracking.status(),
         "notify_fifo": routers.notices.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),

@@ -61,6 +61,10 @@ class Tracking:
         """The failing checks whose client's request gets bad responses."""
         self.roles: dict[tuple[str, str], TrackedRole] = {}
         """Of the checks and scripts with one_primary, by kind and name."""
+        self.unasked: set[tuple[str, str]] = set()
+        """What watches the units of `run` while they are stopped or starting. Its verdict is not reported."""
+        self.paused: set[tuple[str, str]] = set()
+        """The same while another host has the units. Such a script is not run."""
         self._passed_at: dict[str, float] = {}
         self._traits: Mapping[tuple[str, str], Hashable] = {}
         self._plans: dict[str, TrackScript] = {}
@@ -148,8 +152,9 @@ class Tracking:
             up = int(self._check_verdicts[name])
             if self.verdicts["check", name] != up:
                 self.verdicts["check", name] = up
-                what = f"is {_verdict_text('check', up)}: {self._check_texts.get(name, '')}"
-                log.info(events.TRACKED, "check", name, what)
+                if ("check", name) not in self.unasked:
+                    what = f"is {_verdict_text('check', up)}: {self._check_texts.get(name, '')}"
+                    log.info(events.TRACKED, "check", name, what)
                 self._changed()
 
     def close(self) -> None:
@@ -265,6 +270,8 @@ class Tracking:
         """JSON-able: the verdict of each tracked object."""
         trackers: dict[str, status_types.Tracker] = {}
         for (kind, name), verdict in sorted(self.verdicts.items()):
+            if (kind, name) in self.unasked:
+                continue
             count: status_types.ProcessCount = {}
             if kind == "process":
                 count["processes"] = self._processes.count_matches(name)
@@ -328,6 +335,10 @@ class Tracking:
     def _run(self, name: str) -> None:
         plan = self._plans[name]
         self._loop.wake(("script", name), self._loop.now() + plan.interval, lambda _now: self._run(name))
+        if ("script", name) in self.paused:
+            self.scores[name] = track.begin(plan.rise, plan.fall, init_fail=True, presumed=False)
+            self._publish(name)
+            return
         if name in self._running:
             if name not in self._late:
                 self._late.add(name)

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 RIVALS, ABANDONED = "two-masters", "no-holder"
 """The codes of the complaints about an address with two holders, and with none."""
-_OF_ROUTERS = ("vrrp-fault", "tracker-down", "acquire-failed", ABANDONED)
+_OF_ROUTERS = ("vrrp-fault", "tracker-down", "acquire-failed", "unit-failed", ABANDONED)
 """What a change cannot cause if it leaves the routers untouched. It can cause two masters, by a masked password."""
 RETRY = (
     "correct the configuration; if the fault has another cause, run the play again:"

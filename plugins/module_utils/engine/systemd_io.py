@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Callable, cast
 
 from ..optional_io import read_text
 from ..paths import CONTROL_SOCKET, SYSTEMD_MARKER
-from . import alias, layout, versions
+from . import alias, floating_units_io, layout, versions
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
 if TYPE_CHECKING:
@@ -31,6 +31,7 @@ RESTART_PATIENCE = 20.0
 RESTART_TIMEOUT = 90.0
 """The longest time in seconds for a restart that makes progress. systemd allows as much for a start."""
 _RELOAD_AGENT: Command = ("reload", ENGINES["agent"])
+_DISABLE_AGENT: Command = ("disable", "--now", ENGINES["agent"])
 _RESTART_AGENT: Command = ("restart", ENGINES["agent"])
 _SHOW_ATTEMPTS = 3
 _PROPERTIES = ("Id", "LoadState", "ActiveState", "UnitFileState")
@@ -228,6 +229,8 @@ def carry_out(run: Run, orders: Sequence[Command]) -> None:
             _run_checked(run, ["systemctl", *order])
         except ServiceError as error:
             raise ServiceError(f"{error}\n{_journal(run, order[-1])}") from error
+        if order == _DISABLE_AGENT:  # nothing would start the units of `run` any more
+            floating_units_io.free_units(floating_units_io.find_permits(CONTROL))
 
 
 def _change_alias(run: Run, order: Command) -> None:

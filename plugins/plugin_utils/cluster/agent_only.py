@@ -53,6 +53,9 @@ def _list_refusals(document: model.Document, replaced: Replacements) -> Iterator
         if block.acquire is not None and block.name not in replaced.notifying:
             message = f"keepalived does not run acquire, so clients would not reach a new master of {block.name}"
             yield message, "notify_master, which is neither verified nor repeated"
+        if block.run and block.name not in replaced.notifying:
+            message = f"keepalived does not know run, so {block.run[0]} would not follow the VIPs of {block.name}"
+            yield message, "notify_master and notify_backup, which neither wait for the unit nor notice its death"
     first_server: dict[str, str] = {}
     for service in document.virtual_servers:
         for real in service.real_servers:

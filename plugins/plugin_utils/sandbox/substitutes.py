@@ -43,7 +43,7 @@ _LEFT_OUT: dict[type, tuple[str, ...]] = {
         "lvs_notify_fifo",
         "lvs_notify_fifo_script",
     ),
-    model.VrrpInstance: ("track_bfd",),
+    model.VrrpInstance: ("track_bfd", "run"),
     model.VrrpSyncGroup: ("track_bfd",),
     model.VirtualServer: ("one_primary",),  # every stand-in passes
     model.VrrpScript: ("user", "one_primary"),

@@ -37,10 +37,10 @@ ROLES = "CREATE ROLE vip LOGIN PASSWORD 'secret'; ALTER ROLE postgres PASSWORD '
 
 
 @contextmanager
-def paste_recipe(check, topology=PAIR):
+def paste_recipe(check, topology=PAIR, **options):
     """A user of two new hosts, with the page's inventory and the description that has this check."""
     with tempfile.TemporaryDirectory(prefix="page") as name:
-        cluster = Cluster.up(Path(name, "lab"), topology)
+        cluster = Cluster.up(Path(name, "lab"), topology, **options)
         try:
             user = installed(cluster, Path(name, "home"), blocks(PAGE)[0].text)
             recipe = find_recipe(check)

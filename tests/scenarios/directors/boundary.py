@@ -22,6 +22,7 @@ import sys
 import time
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import floating_units_io
 from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io, host_io
 
 import lvs_agent
@@ -41,7 +42,7 @@ from lvs_agent.peers import takeover_filter_io
 from lvs_agent.peers_process import exchange, moves_io, nodes_io, sharing_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, nftables_io, open_files_io, process_start_io, processes_io, title_io
-from lvs_agent.tracker_process import ports_io
+from lvs_agent.tracker_process import ports_io, units_io
 from lvs_agent.vrrp import listener_io, socket_io
 
 from . import kernel, processes, requests, servers, sharing, sockets
@@ -281,6 +282,8 @@ def _list_models():
         (recent.keep_events, recent.Recent),
         (scripts.Scripts, servers.Scripts),
         (worker_io.Worker, kernel.Worker),
+        (units_io.Units, servers.Units),
+        (floating_units_io.list_confined, lambda _permits: {unit: unit for unit in running.process.director.confined}),
         # the kernel
         (netlink_io.Netlink, kernel.Netlink),
         (netlink_io.Monitor, kernel.Monitor),

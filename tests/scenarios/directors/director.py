@@ -74,6 +74,8 @@ class Director:
         """How long it reads its connections for another director, and when it began to."""
         self.listeners = []
         """(address, port) of the TCP sockets of other programs."""
+        self.confined = set()
+        """The units that have a drop-in for `run`."""
         self.host_files = {}
         """The text of files in /proc, /sys and /etc, by path."""
         self.forwards, self.is_disk_read_only = True, False
@@ -217,6 +219,10 @@ class Director:
         if server in self.cluster.dead_servers:
             return RESPONSE_TIME, Outcome(False, "Connection refused", kind=FailureKind.REFUSED)
         return RESPONSE_TIME, CONNECTED
+
+    def read_unit(self, _unit):
+        """Return a unit's ActiveState."""
+        return "active"
 
     def on_kernel_changed(self):
         """Called after a change of the table or of the virtual addresses."""

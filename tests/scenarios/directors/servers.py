@@ -87,6 +87,18 @@ class Scripts(Descriptor):
         return [(ident, status) for ident, status, _output in ended]
 
 
+class Units:
+    """systemd's answers. `Director.read_unit` gives them."""
+
+    error = ""
+
+    def __init__(self, loop):
+        self._loop = loop
+
+    def ask(self, unit, answer):
+        self._loop.afterwards(lambda: answer(self._loop.process.director.read_unit(unit)))
+
+
 class Lookups:
     def __init__(self, loop, on_response):
         self._loop, self._on_response = loop, on_response

@@ -24,6 +24,7 @@ def main():
     parser.add_argument("--failures", type=int, default=1, help="stop after so many failing seeds (1)")
     parser.add_argument("--no-shrink", action="store_true", help="print failing schedules as they were drawn")
     parser.add_argument("--log", action="store_true", help="print the logs of both runs of a failing schedule")
+    parser.add_argument("--units", action="store_true", help="draw only files with `run`")
     options = parser.parse_args()
     if hasattr(gc, "set_threshold"):  # not in PyPy
         gc.set_threshold(50_000)
@@ -40,7 +41,7 @@ def main():
 
 
 def _try_seed(seed, options):
-    drawn = schedule.draw(seed)
+    drawn = schedule.draw(seed, schedule.THEMES[-1:] if options.units else schedule.THEMES)
     violation = _find_violation(drawn)
     if not violation:
         return True

@@ -131,6 +131,28 @@ def unplug(_run, director, _target):
     director.plug(FRONT)
 
 
+# the units of `run`
+
+
+def kill_unit(_run, director, _target):
+    director.kill_units()
+    yield
+
+
+def break_unit(_run, director, target):
+    """It dies, and then does not start, or dies soon after each start."""
+    director.kill_units()
+    yield from _hold(director.unit_faults, ("broken", "crashing")[target % 2])
+
+
+def break_all_units(run, _director, target):
+    yield from _do_on_all(run, break_unit, target)
+
+
+def slow_unit(run, _director, _target):
+    yield from _do_on_all(run, lambda _run, director, _target: _hold(director.unit_faults, "slow"), 0)
+
+
 # the network
 
 
@@ -265,10 +287,11 @@ _BY_FEATURE = {
     fail_health: "health",
     fail_all_health: "health",
     demote: "role",
+    **dict.fromkeys((kill_unit, break_unit, break_all_units, slow_unit), "run"),
 }
 KINDS = {kind.__name__: kind for kind in (*_COMMON, *_BY_FEATURE, stop_forwarding)}
 LOSING_ADVERTS = ("drop_adverts", "drop_all_adverts")
-MOMENTARY = {"kill_child", "freeze_child", "restart"}
+MOMENTARY = {"kill_unit", "kill_child", "freeze_child", "restart"}
 HARMLESS = {
     "kill_server",
     "replace_server",

@@ -19,6 +19,8 @@ ROLE_DELAY = 2.0
 """Seconds in which a check of a role fails twice, also in a process that has just started."""
 _FAILING_OPEN = {"fail_health", "fail_all_health", "standby", "cut_link", "restart", *faults.LOSING_ADVERTS}
 """Faults that put no director into FAULT, and stop none."""
+_PARTING = {"isolate", "unplug", "pause", "freeze_child", *faults.LOSING_ADVERTS}
+"""Faults that silence a host on which the units go on running."""
 
 
 def find_violation(schedule):
@@ -28,6 +30,8 @@ def find_violation(schedule):
 
 
 def compare(linked, plain):
+    if "run" in linked.site.features:  # a demotion makes the two runs part for good, so each is judged by itself
+        return next((violation for run in (linked, plain) for violation in _check_units(run)), "")
     of_masters = (_check_roles, _check_masters, _check_fail_open, _check_moves, _check_failovers, _check_holders)
     for rule in (*of_masters, _check_services, _check_status, _check_repair, _check_lost_adverts):
         for violation in rule(linked, plain):
@@ -52,6 +56,30 @@ def _check_roles(linked, plain):
             samples = ((sample.time, director.name in sample.replicas) for sample in run.samples)
             for since in _find_stretches(samples, ROLE_DELAY):
                 yield f"replica: {director} has the VIP from {since:.1f}, although its check of a role fails"
+
+
+def _check_units(run):
+    """They run on one host, which has the VIP; and they serve in the end if a host is able."""
+    hosts, drawn = run.cluster.directors, run.schedule.faults
+    is_parted = any(fault.kind in _PARTING for fault in drawn)
+    yield from (text for host in hosts for text in host.unit_violations if not (is_parted and text.startswith("twice")))
+    if len(run.holders[VIP]) > 1:
+        yield f"split: {run.holders[VIP]} hold the VIP"
+    able = [host for host in hosts if host.name in run.problems and _is_able(host)]
+    able = [host for host in able if not (host.lost_servers and "quorum_of" in run.site.features)]
+    if able and APPLICATION not in run.samples[-1].served:
+        yield f"idle: {able} could serve, and nobody does"
+    if APPLICATION not in run.samples[-1].served and run.problems and not any(run.problems.values()):
+        yield "green: no director has a problem, and the units do not serve"
+    allowed = 2 * len(run.events) + FUTILE_MOVES * len(hosts) // 2
+    if len(moves := run.list_moves(VIP)) > allowed:
+        yield f"circles: the VIP moves {len(moves)} times"
+
+
+def _is_able(host):
+    return not (
+        host.unit_faults - {"slow"} or host.health_faults or host.failing_scripts or host.is_replica or host.isolated
+    )
 
 
 def _check_masters(linked, plain):

@@ -3,17 +3,18 @@
 """Runs a schedule with the peer link or without, and records what clients and the operator see."""
 
 import itertools
+import math
 from typing import NamedTuple
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
 
 from ..directors.cluster import Cluster
-from ..directors.director import Director
 from ..directors.files import VIP
 from ..directors.servers import RESPONSE_TIME
 from . import faults
 from .sites import HEALTH_PORT, LAYOUTS, PING_NODE, POOL_NAME, ROLE_PORT
+from .units import UnitHost
 
 APPLICATION = "the application"
 WARM_UP = 20.0
@@ -26,7 +27,7 @@ REPAIR_TIME = 3.0
 MAX_SETTLING_TIME = 240.0
 
 
-class Host(Director):
+class Host(UnitHost):
     """A director with an application of its own."""
 
     def __init__(self, cluster, number, text):
@@ -39,12 +40,15 @@ class Host(Director):
         if check.endpoint.port != HEALTH_PORT:
             return super().run_check(check)
         kind = next((kind for kind in faults.HEALTH_FAULTS if kind in self.health_faults), None)
+        if self.confined and not self.has_started:
+            kind = FailureKind.REFUSED
         seconds = check.endpoint.timeout if kind is FailureKind.SILENT else RESPONSE_TIME
         return seconds, Outcome(True, "healthy") if kind is None else Outcome(False, "unhealthy", kind=kind)
 
     @property
     def serves_application(self):
-        return not (self.failing_scripts or self.health_faults or self.is_replica)
+        is_stopped = bool(self.confined) and not self.has_started
+        return not (self.failing_scripts or self.health_faults or self.is_replica or is_stopped)
 
 
 class HostCluster(Cluster):
@@ -153,13 +157,15 @@ class Run:
         last_fault, arrivals = max(self.events), self.cluster.arrivals
         last_move = arrivals[-1].time if arrivals else 0.0
         end = max(last_fault + QUIET_TIME, last_move + QUIET_TIME + REPAIR_TIME)
+        if "run" in self.site.features and self.samples and APPLICATION not in self.samples[-1].served:
+            end = math.inf  # a host that has failed before keeps the VIP for longer
         return self.cluster.now > min(end, last_fault + MAX_SETTLING_TIME)
 
     def _take_sample(self):
         cluster = self.cluster
         receivers = {each: getattr(cluster.find_receiver(each), "name", None) for each in self.site.list_addresses()}
         served, excused = set(cluster.list_served()), set(self.drained)
-        has_application = not {"script", "health", "role"}.isdisjoint(self.site.features)
+        has_application = not {"script", "health", "role", "run"}.isdisjoint(self.site.features)
         for director in cluster.directors:
             names = [service.name for service in self._services if receivers[service.vip] == director.name]
             if receivers[VIP] == director.name and has_application and director.serves_application:

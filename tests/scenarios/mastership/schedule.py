@@ -37,6 +37,11 @@ class Theme(NamedTuple):
     """Whether the master first loses a path, so that the faults meet a lease."""
 
 
+_OF_UNITS = (
+    *("kill_unit", "break_unit", "break_all_units", "slow_unit", "fail_health", "fail_all_health", "fail_script"),
+    *("standby", "takeover", "stop", "cut_power", "restart", "kill_child", "rename", "add_service", "cut_link"),
+    *("demote", "lose_path", "isolate"),
+)
 THEMES = (
     *[Theme(), Theme(has_lease=True)] * 3,
     Theme(("lose_path", "refuse_service", "flush_snat", "stop_forwarding")),
@@ -49,12 +54,13 @@ THEMES = (
     Theme(("demote", "lose_path", "takeover", "restart", "kill_child", "drop_all_adverts"), ("role",)),
     Theme((*faults.LOSING_ADVERTS, "cut_power", "isolate", "cut_link", "standby", "stop", "pause", "freeze_child")),
     Theme((*faults.LOSING_ADVERTS, "fail_health", "fail_all_health", "demote", "unplug"), ("health",)),
+    *[Theme(_OF_UNITS, ("run",))] * 2,
 )
 
 
-def draw(seed):
+def draw(seed, themes=THEMES):
     rng = random.Random(seed)
-    theme = rng.choice(THEMES)
+    theme = rng.choice(themes)
     features = tuple(name for name, share in FEATURES.items() if rng.random() < share or name in theme.features)
     site = Site(
         rng.choice(("one",) * 4 + tuple(LAYOUTS)), rng.choice(theme.directors), rng.choice((2, 2, 3, 4)), features

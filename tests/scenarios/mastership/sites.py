@@ -49,6 +49,7 @@ FEATURES = {
     "fast": 0.1,  # advert_int 0.5
     "health": 0.15,  # all instances track a check that fails open
     "role": 0.1,  # they track one that fails closed
+    "run": 0.0,  # the first instance has units
 }
 """With the share of the seeds that have each."""
 _CHECKS = (("health", HEALTH_PORT, ("rise 2", "yield_on_failure", "yield_after 3")), ("role", ROLE_PORT, ()))
@@ -129,6 +130,8 @@ class Site(NamedTuple):
         return text + "".join(map(self._write_service, self.list_services("service" in edits)))
 
     def _list_instance_lines(self, address, others):
+        if "run" in self.features and address == VIP:
+            yield own("run data.mount mail")
         if "nopreempt" in self.features:
             yield "nopreempt"
         elif "preempt_delay" in self.features:

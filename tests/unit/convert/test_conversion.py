@@ -63,6 +63,13 @@ def convert(*texts: str, node: str = ""):
     return result, reading.document
 
 
+def test_init_scripts_become_units_in_their_order() -> None:
+    _result, document = convert(HA_CF, "lb1 10.0.0.80/24/eth1 opendkim Delay::3 /etc/init.d/postfix /opt/own\n")
+    (router,) = document.vrrp_instances
+    assert router.run == ("opendkim", "postfix")
+    assert router.notify_master.argv[-1] == "/etc/ha.d/resource.d/Delay 3 start; /opt/own start"
+
+
 def test_a_pair_of_heartbeat() -> None:
     result, first = convert(HA_CF, HARESOURCES)
     assert result.nodes() == ("lb1", "lb2")

@@ -35,8 +35,9 @@ PUBLIC = {
     "Group": "state members",
     "Request": "asked seconds_left",
     "Acquisition": "state verified failures demoted runs last",
+    "FloatingUnits": "units state last",
     "VrrpRouters": "instances groups mastership returning acquisitions tracking notify_fifo lateness_seconds stalls "
-    "packets_for_others reloads",
+    "units packets_for_others reloads",
     "Vrrp": "fallback",
     "Check": "check target up has_run failures next successes rise ok age took kind status expired",
     "Load": "weight share moving_to drained most_connections dry_run",

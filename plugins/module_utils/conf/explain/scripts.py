@@ -32,6 +32,54 @@ address of an instance that tracks it. Scripts, files and BFD sessions have thei
 + @lvs_agent     unit nginx
 + @lvs_agent }
 
+@ bad-run
+run names systemd units that start on the host that gets the VIPs, and stop before they leave it. Each unit belongs to
+one instance or sync group. That cannot have active_active, finish_timeout or the priority 255.
+- vrrp_instance VI_1 {
+-     interface eth0
+-     virtual_router_id 51
+-     @lvs_agent run /usr/sbin/postfix
+-     virtual_ipaddress {
+-         10.0.0.1
+-     }
+- }
++ vrrp_instance VI_1 {
++     interface eth0
++     virtual_router_id 51
++     @lvs_agent run postfix
++     virtual_ipaddress {
++         10.0.0.1
++     }
++ }
+
+@ started-by-notify
+The notify scripts run a service only on the master, and the instance tracks that service. So each backup fails the
+check, and does not take over when the master's service dies. With run, the agent starts and stops the unit, and checks
+it only on the master.
+- vrrp_script mail {
+-     script "/bin/sh /etc/keepalived/check.sh postfix"
+- }
+- vrrp_instance VI_1 {
+-     interface eth0
+-     virtual_router_id 51
+-     notify_master "/etc/keepalived/check.sh start postfix"
+-     notify_backup "/etc/keepalived/check.sh stop postfix"
+-     track_script {
+-         mail
+-     }
+-     virtual_ipaddress {
+-         10.0.0.1
+-     }
+- }
++ vrrp_instance VI_1 {
++     interface eth0
++     virtual_router_id 51
++     @lvs_agent run postfix
++     virtual_ipaddress {
++         10.0.0.1
++     }
++ }
+
 @ script-without-shell
 keepalived and the agent start a script directly, not through a shell. A |, && or > is passed to the first program as
 an argument, so the later commands do not run and do not affect the result.

@@ -11,24 +11,31 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from .lvs import RealServer, VirtualServer
+from .track import VrrpTrackCheck
 
 if TYPE_CHECKING:
     from .document import Document
-    from .track import VrrpTrackCheck
     from .vrrp import VrrpInstance
 
 LOCAL_ADDRESS = "127.0.0.1"
 MIN_DEFAULT_TIMEOUT = 1.0
 """Seconds. A dead service refuses at once, so a short interval needs no short timeout, which a busy host would miss."""
+_RUN_INTERVAL = 0.2
 UNIT_NAME = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\@-]+)?\Z")
 _UNIT_TYPES = ("service", "socket", "target", "mount", "automount", "device", "swap", "path", "timer", "slice", "scope")
 
 
 def list_tracked_checks(document: Document) -> list[VrrpTrackCheck]:
-    """The blocks that an instance or sync group tracks; of several with one name, the first."""
+    """The blocks that an instance or sync group tracks; of several with one name, the first.
+
+    Each unit of `run` has one too, which bears its name.
+    """
     used = {line.name for block in document.vrrp_instances for line in block.track_check}
     used |= {line.name for group in document.vrrp_sync_groups for line in group.track_check}
-    return list({block.name: block for block in reversed(document.vrrp_track_checks) if block.name in used}.values())
+    blocks = {block.name: block for block in reversed(document.vrrp_track_checks) if block.name in used}
+    for unit in (unit_name(word) for instance in document.vrrp_instances for word in instance.run or ()):
+        blocks.setdefault(unit, VrrpTrackCheck(unit, unit=unit, interval=_RUN_INTERVAL, fall=2))
+    return list(blocks.values())
 
 
 def list_checks_of(document: Document, instance: VrrpInstance) -> list[VrrpTrackCheck]:

@@ -13,7 +13,7 @@ from ..kinds.iprules import RuleLines
 from ..kinds.items import AddressLines, NameList, PeerLines, TrackLines
 from ..kinds.lines import GarpExtraLine, ScriptLine
 from ..kinds.routes import RouteLines
-from ..kinds.scalars import Address, Choice, Flag, Int, OnOff, Seconds, Word
+from ..kinds.scalars import Address, Choice, Flag, Int, OnOff, Seconds, Word, Words
 from ..kinds.values import (
     GarpExtraIf,
     HmacKey,
@@ -204,6 +204,9 @@ class VrrpInstance(Declared):
     )
     verify_interval: float | None = key(
         Seconds(0.1, 86400), "seconds between two runs of verify", default=VERIFY_INTERVAL, agent=True
+    )
+    run: tuple[str, ...] | None = key(
+        Words(1, 32, 255), "systemd units that run only on the host with the VIPs, and start in this order", agent=True
     )
     reset_connections: bool | None = key(
         Flag(), "reset the TCP connections to this host's own programs when the VIPs leave it", agent=True

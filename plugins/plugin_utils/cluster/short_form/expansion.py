@@ -139,8 +139,10 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
         # Of several VIPs in one family, some may be meant for other applications.
         is_one_service = not balances and len({vip.address.version for vip in members}) == len(members)
         name = f"service{group.suffix}"
+        units = [str(unit) for vip in members for unit in habits.as_list(vip.keywords.get("run") or [])]
+        tracks = [tracking.adapt_to_units(reading, track, units) for track in group.tracks]
         tracked = tracking.add_trackers(
-            reading, config, group.tracks, name, may_yield=not is_shared, is_service_address=is_one_service
+            reading, config, tracks, name, may_yield=not is_shared, is_service_address=is_one_service
         )
         if not balances and not reading.has_keepalived and not is_shared:
             defaults.update(
@@ -163,6 +165,8 @@ def _add_routers(reading: Reading, config: Block, description: Block, addresses:
 
 def _choose_on_move(group: _Group, *, has_link: bool) -> Block:
     """Return the keyword that says what becomes of a floating IP's open connections when it moves."""
+    if any(vip.keywords.get("run") for vip in group.members):
+        return {}  # the stop of the units ends them
     has_other_checks = any(not vip.keywords.keys().isdisjoint(_OTHER_CHECKS) for vip in group.members)
     if has_other_checks or not tracking.may_finish(group.tracks):
         wants_to_finish = any(is_on(vip.keywords.get("finish_timeout")) for vip in group.members)

@@ -95,8 +95,8 @@ def check_fit(reading: Reading, description: Block, tracks: Sequence[Track], vip
             elif not is_on(description.get("peer_link", True)) and "peer_key" not in str(description):
                 message = "the hosts compare their pings over the peer link"
                 reading.refuse("bad-value", path, message, "remove `peer_link: false`")
-        elif has_units and track.host_key in ("process", "interface") and track.fails_open is None:
-            message = f"every host needs this {track.host_key} to get the VIP, but only the holder runs the units"
+        elif has_units and track.host_key == "interface" and track.fails_open is None:
+            message = "every host needs this interface to get the VIP, but only the holder runs the units"
             remedy = "remove it if it comes with those units, which are watched anyway; or add `fail_open: false`"
             reading.warn("track-fails-closed", path, message, remedy)
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     checks,
     fail_open,
@@ -70,6 +71,22 @@ def add_trackers(
 def _extend(keywords: Block, more: Block) -> None:
     for word, value in more.items():
         keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
+
+
+def adapt_to_units(reading: Reading, track: Track, units: Sequence[str]) -> Track:
+    """Beside `run`, a port or one of its units is asked only on the holder, and so stands for no role."""
+    written, kind = track.written, find_type(track.written)
+    if not units or track.fails_open is not None or not written.keys().isdisjoint(("yield_on_failure", "weight")):
+        return track
+    if "script" in written:
+        message = "every host must pass this script before it gets the VIP, although only the holder runs the units"
+        remedy = "add `fail_open: true` to `track` if the script asks those units, or else `fail_open: false`"
+        reading.warn("track-fails-closed", f"{track.path}.script", message, remedy)
+        return track
+    if is_on(written.get("one_primary")) or (kind is not None and kind.has_primary):
+        return track
+    is_of_units = track_check.unit_name(str(written.get("unit"))) in map(track_check.unit_name, units)
+    return track._replace(fails_open=True) if is_of_units or kind is not None else track
 
 
 def has_weight(reading: Reading, track: Track) -> bool:

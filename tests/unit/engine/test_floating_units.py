@@ -1,0 +1,69 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands and drop-ins for the units of `run`. tests/lab/floating/test_page_one_host.py has a real systemd."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import floating_units_io as units_io
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import ProgramResult
+
+UNITS = ("milter.service", "postfix.service")
+PART = "postfix@-.service"
+
+
+class Systemd:
+    def __init__(self):
+        self.commands, self.failing = [], set()
+
+    def run(self, words, **_options):
+        verb, unit = words[1], words[-1]
+        if verb == "show":
+            parts = PART if unit == "postfix.service" else ""
+            lines = f"Id={unit}\nLoadState=loaded\nWants={parts} a.target\nRequires=\nConsistsOf={parts} b.service"
+            return ProgramResult(0, f"{lines}\nNeedDaemonReload=no\n", "")
+        if verb == "is-enabled":
+            return ProgramResult(0, "enabled\n" if unit == "postfix.service" else "disabled\n", "")
+        if verb in ("start", "stop", "daemon-reload"):
+            self.commands.append(" ".join(word for word in words[1:] if not word.startswith("--")))
+        return ProgramResult(int((verb, unit) in self.failing), "", "Job failed.\nSee the journal.\n")
+
+
+@pytest.fixture
+def systemd(monkeypatch, tmp_path):
+    model = Systemd()
+    monkeypatch.setattr(units_io, "UNIT_FOLDER", str(tmp_path / "system"))
+    monkeypatch.setattr(units_io, "run_program", model.run)
+    return model
+
+
+def test_units_keep_their_order_and_only_a_new_drop_in_reloads_systemd(systemd, tmp_path):
+    permits = tmp_path / "units"
+    assert units_io.start_units(UNITS, str(permits)) == ""
+    assert sorted(path.name for path in permits.iterdir()) == list(UNITS)
+    assert units_io.stop_units(UNITS, str(permits)) == ""
+    assert list(permits.iterdir()) == []
+    assert systemd.commands == [
+        "daemon-reload",
+        "start milter.service",
+        f"start postfix.service {PART}",
+        f"stop postfix.service {PART}",
+        "stop milter.service",
+    ]
+
+
+def test_a_failed_start_ends_the_series_and_a_failed_stop_does_not(systemd, tmp_path):
+    systemd.failing = {("start", "milter.service"), ("stop", PART)}
+    assert units_io.start_units(UNITS, str(tmp_path)) == "milter.service did not start: Job failed"
+    assert systemd.commands[-1] == "start milter.service"
+    assert units_io.stop_units(UNITS, str(tmp_path)) == "postfix.service did not stop: Job failed"
+    assert systemd.commands[-1] == "stop milter.service"
+
+
+def test_freeing_starts_the_enabled_ones_and_spares_another_agent_s(systemd, tmp_path):
+    units_io.stop_units(UNITS, str(tmp_path / "units"))
+    units_io.stop_units(["other.service"], str(tmp_path / "other"))
+    assert f"BindsTo={PART}" in (tmp_path / "system/postfix.service.d" / units_io.DROP_IN).read_text()
+    assert units_io.free_units(str(tmp_path / "units")) == ""
+    assert [path.name for path in (tmp_path / "system").iterdir()] == ["other.service.d"]
+    assert systemd.commands[-2:] == ["daemon-reload", "start postfix.service"]
