@@ -39,6 +39,7 @@ SHARED_FILES = (
     "fault_cause.py",
     "failure_kind.py",
     "check_name.py",
+    "certificate.py",
     "server_reason.py",
     "programs_io.py",
     "quoting.py",
