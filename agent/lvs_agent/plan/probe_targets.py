@@ -203,6 +203,7 @@ def _plan_page_request(address: str, port: int, page: Page) -> Request:
         "statuses": page["statuses"],
         "timeout": page["timeout"],
         "is_checked": page["is_checked"],
+        "accepts_expired": page.get("accepts_expired", False),
     }
 
 

@@ -274,7 +274,8 @@ def _plan_client_request(document: model.Document, block: model.VrrpTrackCheck) 
     if "tls_name" in page:
         name = page["tls_name"] or None
         options.update(enable_sni=bool(name), sni_name=name, reject_expired=not page.get("accepts_expired"))
-        get = model.SslGet(urls=(model.SslUrl(**url),), **options)
+        expiry = getattr(watching[0], "tls_expiry", None) if watching else None
+        get = model.SslGet(urls=(model.SslUrl(**url),), tls_expiry=expiry, **options)
     real = Real(document, *track_check.as_servers(replace(block, checks=(get,))), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
         schedule = _repeat(own, max(CLIENT_INTERVAL, track_check.interval(block)))

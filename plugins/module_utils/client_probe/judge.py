@@ -37,7 +37,7 @@ def find_excuse(facts: Facts) -> Excuse | None:
     """Return why failed requests prove no outage, or None if they do."""
     if facts.may_serve_only_check and facts.result != NO_MASTER and not _has_passed(facts):
         return PORT_UNKNOWN
-    if facts.is_port_closed or facts.clients is Clients.STUCK:
+    if facts.is_port_closed or facts.clients is Clients.STUCK or facts.symptom.kind is FailureKind.EXPIRED:
         return None
     for rule in _RULES:
         if excuse := rule(facts):

@@ -10,6 +10,7 @@ import time
 from typing import TYPE_CHECKING
 
 from ..certificate import describe_expiry, read_certificate
+from ..failure_kind import FailureKind
 from .dialogue import Dialogue
 from .records import BAD_RESPONSE, PAGE, SERVED, Outcome
 
@@ -50,7 +51,8 @@ class TlsDialogue(Dialogue):
         if site and not self.request.get("accepts_expired"):
             certificate = read_certificate(self._tls.getpeercert(binary_form=True), site)
             if certificate is not None and certificate.is_refused(now):
-                self.finish(BAD_RESPONSE, f"the certificate {describe_expiry(certificate.expires_at, now)}")
+                detail = f"the certificate {describe_expiry(certificate.expires_at, now)}"
+                self.finish(BAD_RESPONSE, detail, kind=FailureKind.EXPIRED)
 
     def _advance(self) -> bytes:
         try:

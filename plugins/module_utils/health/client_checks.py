@@ -80,7 +80,7 @@ def _describe_site(block: model.VrrpTrackCheck, port: int, checks: list[model.Ch
     usually_has_tls = isinstance(own, model.SslGet) if own else _WEB_PORTS.get(port)
     if usually_has_tls if probe.tls is None else probe.tls:
         described["tls_name"] = (own and own.sni_name) or ("" if host.startswith("[") else host.partition(":")[0])
-    if isinstance(own, model.SslGet) and own.reject_expired is False:
+    if _accepts_expired(own):
         described["accepts_expired"] = True
     return described
 
@@ -97,7 +97,13 @@ def describe_page(server: model.VirtualServer, probe: model.Probe) -> Page:
         "is_checked": (probe.path or "/") in paths,
         "port": probe.port or 0,
         "timeout": probe.timeout or 0.0,
+        "accepts_expired": any(map(_accepts_expired, checks)),
     }
+
+
+def _accepts_expired(check: object) -> bool:
+    """Return whether the user has said that clients put up with an expired certificate."""
+    return isinstance(check, model.SslGet) and (check.reject_expired is False or check.tls_expiry == 0)
 
 
 def _checks_client_port(server: model.VirtualServer, real: model.RealServer, check: model.Check, port: int) -> bool:
@@ -149,8 +155,8 @@ def _describe_http(
             described["fails_open"] = True
         if isinstance(check, model.SslGet):
             described["tls_name"] = check.sni_name or (described["host"].partition(":")[0] if check.enable_sni else "")
-            if check.reject_expired is False:
-                described["accepts_expired"] = True
+        if _accepts_expired(check):
+            described["accepts_expired"] = True
         return described
     return None
 

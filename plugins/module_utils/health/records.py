@@ -130,6 +130,7 @@ class Page(TypedDict):
     is_checked: bool
     port: int
     timeout: float
+    accepts_expired: bool
 
 
 class _ServiceOptions(TypedDict, total=False):

@@ -16,7 +16,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     NOT_MEASURED,
     SERVED,
     format_detail,
+    read_symptom,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, suggest_remedy
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.failures import collect_facts
@@ -117,6 +119,8 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_
         if served := [host for host, grade in evidence.grades.items() if grade == ALL_SERVED]:
             failures += f"; those from {join_names(served)} were served"
         remedy = "the other findings give the likely cause" if is_explained else ""
+        if any(read_symptom(measurement).kind is FailureKind.EXPIRED for _host, measurement in evidence.counted):
+            remedy = suggest_remedy(FailureKind.EXPIRED)
         return [make_finding("probe-failed", "", f"{name}: {failures}", remedy)]
     if evidence.remedy:
         cause = f"{name}: requests failed, but {evidence.reason}"

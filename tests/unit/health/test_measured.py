@@ -72,6 +72,13 @@ def test_the_verdict_says_from_where_it_was_measured(method, rows, serves, line)
     assert verdict.lines[-1].startswith(line)
 
 
+def test_an_expired_certificate_has_its_own_remedy():
+    failure = {"result": "bad-response", "kind": "expired", "detail": "the certificate expired on 2027-01-01 00:00 UTC"}
+    verdict = judge_cluster(survey_of(Cluster(), d2={**measurement(0), **failure}))
+    assert not verdict.serves
+    assert [finding.remedy.partition(",")[0] for finding in verdict.problems] == ["renew the certificate"]
+
+
 def test_a_port_of_a_floating_ip_is_measured():
     assert [judge_cluster(survey_of(Cluster(router()), d2=measurement(served))).serves for served in (0, 6)] == [
         False,

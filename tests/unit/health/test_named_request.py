@@ -39,6 +39,18 @@ def test_the_request_is_the_named_one():
     assert request["statuses"] == [(302, 302)]
 
 
+@pytest.mark.parametrize("named", [{}, {"probe": {}}])
+@pytest.mark.parametrize(
+    ("options", "accepts"), [({}, False), ({"reject_expired": False}, True), ({"tls_expiry": 0}, True)]
+)
+def test_the_request_accepts_an_expired_certificate_only_if_the_user_does(named, options, accepts):
+    check = {"enable_sni": True, "url": [{"path": "/"}], **options}
+    request = plan(port=443, virtualhost="shop.test", real_servers=[{**SERVERS[0], "SSL_GET": check}], **named)[0][
+        "request"
+    ]
+    assert (request["tls_name"], request["accepts_expired"]) == ("shop.test", accepts)
+
+
 def test_one_port_of_several_gets_it():
     ports = {"ports": [22, "8000-8100"], "ports_address": VIP, "ports_protocol": "TCP", "ip_family": "inet"}
     targets = plan(address=None, port=None, protocol=None, fwmark=1, **ports, probe={"port": 8080})
