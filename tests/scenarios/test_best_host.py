@@ -25,6 +25,8 @@ from .linked_site import Site
 PASSES, ERRORS, HANGS, DEAD = "passes", "gives 503", "hangs", "is dead"
 RANKS = {PASSES: 0, ERRORS: 1, HANGS: 1, DEAD: 2}
 HEALTH, ROLE = "{path: /health}", "{port: 8008, path: /primary}"
+FAILS_CLOSED = "{path: /health, fail_open: false}"
+"""A role without an election, which would refuse a host that has passed beside the primary."""
 SCRIPT = "{script: /bin/true app, fail_open: true}"
 WHOLE_OFFER = 16
 """Seconds in which a failing master makes an offer, pauses, and makes the next one."""
@@ -341,7 +343,7 @@ def test_a_backup_that_pauses_again_and_again_replaces_a_dead_master():
         assert backup.holds(VIP)
 
 
-@pytest.mark.parametrize("track", [HEALTH, ROLE])
+@pytest.mark.parametrize("track", [HEALTH, FAILS_CLOSED])
 @pytest.mark.parametrize("seed", range(40))
 def test_after_random_faults_the_best_host_has_the_vip(seed, track):
     draw = random.Random(seed)
@@ -354,11 +356,11 @@ def test_after_random_faults_the_best_host_has_the_vip(seed, track):
                 site.change(draw.choice(list(RANKS)), *draw.sample(hosts, draw.randint(1, len(hosts))), lag=0.1)
                 for _sample in range(draw.choice([1, 4, 15, 45])):
                     site.run(0.1)
-                    assert site.list_holders() or track == ROLE
+                    assert site.list_holders() or track == FAILS_CLOSED
             site.run(WHOLE_OFFER + 6)
             settled_at = site.now
             site.run(WHOLE_OFFER)
             best = min(RANKS[host.application] for host in hosts)
-            expected = [] if track == ROLE and best != RANKS[PASSES] else [best]
+            expected = [] if track == FAILS_CLOSED and best != RANKS[PASSES] else [best]
             assert [RANKS[host.application] for host in site.list_holders()] == expected
             assert site.list_arrivals(since=settled_at) == []
