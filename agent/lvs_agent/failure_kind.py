@@ -4,6 +4,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import NO_CONNECTION, FailureKind, classify_errno
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import (
+    NO_CONNECTION,
+    FailureKind,
+    classify_errno,
+    suggest_remedy,
+)
 
-__all__ = ["NO_CONNECTION", "FailureKind", "classify_errno"]
+__all__ = ["NO_CONNECTION", "FailureKind", "classify_errno", "suggest_remedy"]

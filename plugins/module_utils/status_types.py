@@ -61,6 +61,8 @@ class LastRun(TypedDict, total=False):
     last: str
     output: str
     running: bool
+    remedy: str
+    """For the way in which a check has failed, or empty."""
 
 
 class Tracked(LastRun):

@@ -113,9 +113,10 @@ def test_a_fault_of_all_hosts_is_critical():
     with start() as (site, master, backup):
         site.change(ERRORS, master, backup)
         site.run(4)
-        assert ("last-resort", "critical") in [
-            (row["code"], row["severity"]) for row in master.read_status()["problems"]
-        ]
+        (row,) = [row for row in master.read_status()["problems"] if row["code"] != "no-backup"]
+        assert (row["code"], row["severity"]) == ("last-resort", "critical")
+        assert "503" in row["cause"]
+        assert row["remedy"].startswith("repair what the check has seen")
 
 
 def test_an_application_that_passes_its_check_but_refuses_clients_is_reported():
@@ -224,7 +225,7 @@ def test_a_new_tracker_remembers_a_failure_at_the_vip(monkeypatch):
         site.run(1)
         master.kill("tracker")
         site.run(4)
-        assert "tracked-failing" in master.list_problems()
+        assert "last-resort" in master.list_problems()
 
 
 def test_a_backup_with_an_occasional_error_replaces_a_master_that_hangs():

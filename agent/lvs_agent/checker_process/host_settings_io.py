@@ -47,14 +47,14 @@ def list_lost_settings(
     for name, (code, effect, file) in _SYSCTLS.items():
         if _read(root, f"/proc/sys/{name.replace('.', '/')}") == ["0"] and f"{name} = 1" in _read(root, file):
             lost.add(code)
-            yield make_finding(code, name, f"{name} is 0, so {effect}; run sysctl -w {name}=1")
+            yield make_finding(code, name, f"{name} is 0, so {effect}", f"sysctl -w {name}=1")
     if "forwarding-off" not in lost and (root / "proc/net/ip_vs").exists():
         yield from _check_forwarding(services, root)
     is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
     if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
         text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
         remedy = "run systemctl restart lvs-firewall@director; if that does not help, run lvs.cluster.site"
-        yield make_finding("conntrack", _UNTRACKED, f"{text}; {remedy}")
+        yield make_finding("conntrack", _UNTRACKED, text, remedy)
 
 
 def _check_forwarding(services: Iterable[Service], root: Path) -> Iterator[Finding]:
@@ -66,7 +66,7 @@ def _check_forwarding(services: Iterable[Service], root: Path) -> Iterator[Findi
         if name not in reported and forwarding_io.is_remote(address):
             reported.add(name)
             text = f"{name} is 0, so no response of the NAT server {address} reaches its client"
-            yield make_finding("forwarding-off", name, f"{text}; run sysctl -w {name}=1")
+            yield make_finding("forwarding-off", name, text, f"sysctl -w {name}=1")
 
 
 def find_blocked_servers(servers: Iterable[str]) -> frozenset[str]:
@@ -92,7 +92,7 @@ def list_stuck_clients(
             if server.inhibit and not state.server_states[server.key].up and server.key not in state.held:
                 text = f"{name}: the persistent clients of the failed server {server.key} reach no other server"
                 remedy = "run sysctl -w net.ipv4.vs.expire_quiescent_template=1"
-                yield make_finding("persistent-clients-stuck", name, f"{text}; {remedy}")
+                yield make_finding("persistent-clients-stuck", name, text, remedy)
                 break
 
 

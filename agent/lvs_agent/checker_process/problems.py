@@ -42,7 +42,7 @@ def list_problems(context: Context, checks: int) -> Iterator[Finding]:
     if checks > slots.capacity:
         text = (
             f"the limit of {slots.open_files} open files lets {slots.capacity} of {checks} checks run at once, so dead"
-            f" servers may be found late ({len(slots.waiting)} checks wait now); raise LimitNOFILE or ulimit -n"
+            f" servers may be found late ({len(slots.waiting)} checks wait now)"
         )
         yield make_finding("open-files-limit", "", text)
     if context.failing:

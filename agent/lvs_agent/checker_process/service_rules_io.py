@@ -38,7 +38,7 @@ def _examine(document: model.Document) -> Iterator[Finding]:
     if marked and lacks_rules(_INET, "lvs_ports", 1):
         for server in marked:
             name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
-            yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}; {_REMEDY}")
+            yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}", _REMEDY)
     translated = [server for server in document.virtual_servers if server.snat]
     if not translated:
         return
@@ -46,7 +46,7 @@ def _examine(document: model.Document) -> Iterator[Finding]:
     if cause:
         for server in translated:
             name, source = service_name(server), server.snat_address or "this director's address"
-            yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}; {_REMEDY}")
+            yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}", _REMEDY)
 
 
 def _check_tracking() -> str:

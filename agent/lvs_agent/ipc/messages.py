@@ -200,6 +200,8 @@ class TrackedChecks(Fact):
     """Of those with one_primary."""
     giving_errors: frozenset[str] = frozenset()
     """Those that are down by bad responses, and not by silence or a refusal."""
+    remedies: Mapping[str, str] = field(default_factory=dict)
+    """For those whose last attempt has failed."""
 
 
 @dataclass(frozen=True)

@@ -30,10 +30,12 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
         try:
             problems.extend(source(status))
         except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
-            text = f"a part of the status cannot be evaluated ({error!r}); please report this as a bug"
+            text = f"a part of the status cannot be evaluated ({error!r})"
             problems.append(make_finding("status-incomplete", "", text))
-    reported = [_name_rival(problem, status) for problem in reported]
+    reported = [_complete(problem, status) for problem in reported]
     problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
+    if any(problem.code == "two-masters" for problem in (*problems, *reported)):
+        problems = [problem for problem in problems if (problem.code, problem.subject) != ("segment", "split-brain")]
     named = dict.fromkeys(problem.name_subject() for problem in (*problems, *reported))
     return sorted(named, key=lambda problem: SEVERITIES.index(problem.severity))
 
@@ -53,14 +55,16 @@ def read(status: Status) -> list[Finding]:
     return [parse_status_row(row) for row in (status["problems"] if "problems" in status else list_rows(status))]
 
 
-def _name_rival(problem: Finding, status: Status) -> Finding:
-    """Add to the VRRP process's report of a split brain what the peer link knows: who the other master is."""
+def _complete(problem: Finding, status: Status) -> Finding:
+    """Add to a report of the VRRP process what the rest of the status knows of its cause."""
+    if problem.code == "last-resort" and (instance := read_instances(status).get(problem.subject)):
+        return status_tracking.explain_last_resort(problem, instance)
     peers = status.get("peers")
-    if problem.code != "two-masters" or problem.severity != CRITICAL or not peers:
-        return problem
-    for name, director in (peers.get("directors") or {}).items():
-        if problem.subject in director.get("both_master", ()):
-            return problem._replace(cause=f"the director {name} is MASTER of {problem.subject} too: {problem.cause}")
+    if problem.code == "two-masters" and problem.severity == CRITICAL and peers:
+        for name, director in (peers.get("directors") or {}).items():
+            if problem.subject in director.get("both_master", ()):
+                rival = f"the director {name} is MASTER of {problem.subject} too: "
+                return problem._replace(cause=rival + problem.cause.removeprefix(rival))
     return problem
 
 
@@ -77,22 +81,22 @@ def _of_parent(status: Status) -> Iterator[Finding]:
             yield make_finding("process-starting", name, f"the {name} process is starting")
         if process["deaths"]:
             times = "once" if process["deaths"] == 1 else f"{process['deaths']} times"
-            text = f"the {name} child died {times}; see journalctl -u lvs-agent for the reason"
-            yield make_finding("process-died", name, text)
+            yield make_finding("process-died", name, f"the {name} child died {times}")
     for name, watcher in (status.get("watchers") or {}).items():
         if watcher.get("trouble"):
             yield make_finding("monitoring-down", name, f"{name} at {watcher['where']}: {watcher['trouble']}")
 
 
 def _of_vrrp(status: Status) -> Iterator[Finding]:
+    yield from status_tracking.list_faults(read_instances(status))
     for name, instance in read_instances(status).items():
-        if instance.get("faults") and not instance.get("standby"):
-            text = f"{name} is in FAULT: {status_tracking.describe_faults(instance)}"
-            yield make_finding("vrrp-fault", name, text)
-        elif instance["state"] == "BACKUP" and instance.get("wants_master") and not instance["master"]:
+        is_searching = not instance.get("faults") and (
+            instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"])
+        )
+        if is_searching and instance["state"] == "BACKUP" and instance.get("wants_master"):
             remedy = "if this lasts, give the same director the highest priority in all members of the group"
             yield make_finding("no-master-heard", name, f"{name} would be MASTER, but waits for its sync group", remedy)
-        elif instance["state"] == "INIT" or (instance["state"] == "BACKUP" and not instance["master"]):
+        elif is_searching:
             yield make_finding("no-master-heard", name, f"{name} is {instance['state']} and has heard no master yet")
         yield from status_tracking.list_problems(name, instance)
     yield from _of_standbys(status)
@@ -135,11 +139,11 @@ def _of_link(status: Status) -> Iterator[Finding]:
             title = f"{director['host']} ({name})" if director["host"] else name
             yield make_finding("no-backup", name, f"the director {title} cannot take over: {director['obstacle']}")
         if director["answers"] and director.get("other_revision_seconds", 0) > 300:  # longer than a play takes
-            text = f"the director {name} has another revision of the cluster, {director['revision']}: run site.yml"
+            text = f"the director {name} has another revision of the cluster, {director['revision']}"
             yield make_finding("revision-differs", name, text)
         for router in director.get("both_master", ()):
             text = f"the director {name} is MASTER of {router} too: adverts do not arrive"
-            yield make_finding("two-masters", router, f"{text}; run lvs-agent segment to see where they are lost")
+            yield make_finding("two-masters", router, text)
     if peers.get("key", "ok") != "ok":
         yield make_finding("link-no-key", "", f"there is no link to the other directors: {peers['key']}")
     if peers.get("port", "ok") != "ok":
@@ -157,7 +161,7 @@ def _of_segment(status: Status) -> Iterator[Finding]:
     if not segment:
         return
     for row in segment.get("findings", ()):
-        yield make_finding("segment", row.get("code", ""), f"segment: {row['what']}; fix: {row['mend']}")
+        yield make_finding("segment", row.get("code", ""), row["what"], row["mend"])
     if segment.get("failed"):
         yield make_finding("segment-watch-failed", "", f"the segment check failed: {segment['failed']}")
 
@@ -182,7 +186,7 @@ def _of_announcements(announced: Announced) -> Iterator[Finding]:
     for router, state in announced.get("routers", {}).items():
         if state != "Established":
             text = f"the router {router} gets no routes: its BGP session is in state {state}"
-            yield make_finding("bgp-session-down", router, f"{text}; for details, run birdc show protocols all")
+            yield make_finding("bgp-session-down", router, text)
     for address, state in announced.get("addresses", {}).items():
         if state == "withdrawn":
             reason = "until you run lvs-agent announce" if announced["withdrawn"] else "until its services can serve"

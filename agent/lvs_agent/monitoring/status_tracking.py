@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
@@ -16,10 +16,38 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked
 
 
-def describe_faults(instance: Instance) -> str:
-    """The faults of an instance, each with the last result of the tracked object that causes it."""
-    results = {f"{each['kind']} {each['name']}": describe_last(each) for each in instance.get("tracked", ())}
-    return ", ".join(f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
+def list_faults(instances: Mapping[str, Instance]) -> Iterator[Finding]:
+    """Report the virtual routers in FAULT, each fault with the last result of the tracked object that causes it."""
+    alike: dict[tuple[str, str], list[str]] = {}
+    for name, instance in instances.items():
+        if instance.get("faults") and not instance.get("standby"):
+            results = {f"{each['kind']} {each['name']}": describe_last(each) for each in instance.get("tracked", ())}
+            faults = (f"{fault} ({results[fault]})" if results.get(fault) else fault for fault in instance["faults"])
+            alike.setdefault((", ".join(faults), _choose_remedy(instance)), []).append(name)
+    for (text, remedy), names in alike.items():
+        who = f"{len(names)} virtual routers are" if names[1:] else f"{names[0]} is"
+        yield from (make_finding("vrrp-fault", name, f"{who} in FAULT: {text}", remedy) for name in names)
+
+
+def explain_last_resort(problem: Finding, instance: Instance) -> Finding:
+    """Put what the tracked objects have seen into the VRRP process's report that it yields for them."""
+    failures = [
+        _describe_failure(each) for each in instance.get("tracked", ()) if each["failing"] or each.get("remedy")
+    ]
+    if not failures:
+        return problem
+    cause = f"{'; '.join(failures)}, so this director yields to any other"
+    return make_finding(problem.code, problem.subject, cause, _choose_remedy(instance))
+
+
+def _choose_remedy(instance: Instance) -> str:
+    return next((each["remedy"] for each in instance.get("tracked", ()) if each.get("remedy")), "")
+
+
+def _describe_failure(tracked: Tracked) -> str:
+    state = f"is {tracked['state']}" if tracked["failing"] else "fails"
+    last = describe_last(tracked)
+    return f"{tracked['kind']} {printable(tracked['name'])} {state}" + (f" ({last})" if last else "")
 
 
 def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
@@ -30,9 +58,9 @@ def list_problems(name: str, instance: Instance) -> Iterator[Finding]:
             text = f"{start} {NOT_STARTED_TEXT} and so detects no failure"
             yield make_finding("tracked-failing", name, text, "restore the script's file, and make it executable")
         elif each["failing"] and not each["fault"]:
-            result = f"{each['state']} ({last})" if last else each["state"]
-            text = f"{start} is {result}: it is {instance['state']} with priority {instance['effective_priority']}"
-            yield make_finding("tracked-failing", name, text)
+            yield make_finding(
+                "tracked-failing", name, f"the tracked {_describe_failure(each)}", each.get("remedy", "")
+            )
         if each["state"] == LEFT_OUT:
             text = f"{start} is left out and so detects no failure ({last})"
             yield make_finding("tracked-unchecked", name, text, "repair the script, and reload")

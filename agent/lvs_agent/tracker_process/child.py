@@ -276,7 +276,8 @@ class Tracker:
             failing_open,
             fitness,
             self._verdicts.list_roles(),
-            self._verdicts.list_giving_errors(),
+            giving_errors=self._verdicts.list_giving_errors(),
+            remedies=self._verdicts.list_remedies(),
         )
         if report != self._reported:
             self._send(report)

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import Outcome
-from ..failure_kind import FailureKind
+from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
 from ..plan.track_checks import ClientCondition
 from ..server_role import Role, TrackedRole
@@ -48,6 +48,8 @@ class Result(NamedTuple):
     """The last one that the server has told, until its condition is down without one."""
     is_error: bool = False
     """The last attempt got a bad response, as opposed to silence or a refusal."""
+    remedy: str = ""
+    """For the way in which the last attempt has failed, if that is known."""
 
 
 class Verdicts:
@@ -119,6 +121,7 @@ class Verdicts:
             success=outcome if success else before.success,
             lineage=outcome.lineage or (before.lineage if score.up and not success else None),
             is_error=not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE,
+            remedy="" if outcome.ok or is_standby else suggest_remedy(outcome.kind, outcome.status),
         )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
@@ -168,6 +171,10 @@ class Verdicts:
             for (name, condition), result in self._results.items()
             if isinstance(condition, ClientCondition) and result.is_error and fitness.get(name, 0) >= Fitness.FAILING
         )
+
+    def list_remedies(self) -> dict[str, str]:
+        """Return what repairs each check whose last attempt has failed."""
+        return {name: result.remedy for (name, _condition), result in self._results.items() if result.remedy}
 
     def list_standbys(self) -> frozenset[str]:
         """The checks that are down only by the answer of a standby: no_row_is_standby, standby_status."""

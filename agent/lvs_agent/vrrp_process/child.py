@@ -19,6 +19,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 
 from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
@@ -185,7 +186,7 @@ def _report_overdue(routers: Routers, programs: list[str]) -> None:
 
 def _list_file_problems(document: model.Document) -> list[Finding]:
     left_out = runnable.list_unrunnable_notifiers(replace(document, virtual_servers=()), Machine())
-    return [*left_out, *problems.list_dropped_vips(document)]
+    return [*left_out, *file_rules.check_accept_mode(document)]
 
 
 def release(document: model.Document, but: model.Document | None = None) -> None:

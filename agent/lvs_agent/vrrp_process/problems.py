@@ -8,8 +8,6 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
-
 from ..link.netlink_io import describe
 from ..problem import Finding, lower_to_warning, make_finding
 from ..vrrp.handover import Phase
@@ -18,8 +16,6 @@ from . import discards, interface
 from .static_objects import present_addresses
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-
     from .routers import Routers
 
 SETTLING_TIME = 1.0
@@ -40,12 +36,6 @@ def find(routers: Routers) -> list[Finding]:
     return [*problems, *_stray_addresses(routers), *_differing_addresses(routers), *_discarded_adverts(routers)]
 
 
-def list_dropped_vips(document: model.Document) -> Iterator[Finding]:
-    """Report VIPs whose packets the file drops. The status has one text for cause and remedy."""
-    for found in file_rules.check_accept_mode(document):
-        yield make_finding("vip-dropped", found.subject, f"{found.cause}; {found.remedy}")._replace(level=found.level)
-
-
 def _discarded_adverts(routers: Routers) -> Iterator[Finding]:
     """Directors that discard the adverts of each other are all MASTER."""
     for name, one in routers.routers.items():
@@ -54,10 +44,10 @@ def _discarded_adverts(routers: Routers) -> Iterator[Finding]:
             is_split = series.rival and one.machine.state is State.MASTER
             text = (
                 f"({name}) discards the adverts of {interface.text(series.source)} ({series.cause.value})"
-                f"{', so both are MASTER' if is_split else ''};"
-                f" {discards.suggest_remedy(series, one.plan, one.place.source)}"
+                f"{', so both are MASTER' if is_split else ''}"
             )
-            finding = make_finding("vrrp-adverts-discarded", name, text)
+            remedy = discards.suggest_remedy(series, one.plan, one.place.source)
+            finding = make_finding("vrrp-adverts-discarded", name, text, remedy)
             yield finding if is_split else lower_to_warning(finding)
 
 
@@ -73,13 +63,10 @@ def _differing_addresses(routers: Routers) -> Iterator[Finding]:
         # unrelated IPv6 clusters may well use the same link-local address
         routable = {vip for vip in ours if not ip_address(vip).is_link_local} or ours
         if routable and routable.isdisjoint(theirs):
-            text = (
-                f"({name}) yields to {master}, which has {listed} instead of the VIPs of this file;"
-                " give each cluster its own virtual_router_id, or compare the files"
-            )
+            text = f"({name}) yields to {master}, which has {listed} instead of the VIPs of this file"
             yield make_finding("vrrp-foreign-master", name, text)
         if ours != set(theirs):
-            text = f"({name}) {master} has {listed}, and this file has another list; compare the files"
+            text = f"({name}) {master} has {listed}, and this file has another list"
             yield make_finding("vrrp-addresses-differ", name, text)
 
 
@@ -98,5 +85,5 @@ def _stray_addresses(routers: Routers) -> Iterator[Finding]:
     unwanted = {each: name for name, one in idle.items() for each in one.plan.addresses if each not in wanted}
     for address in sorted(present_addresses(unwanted, routers.view.reported), key=describe):
         name = unwanted[address]
-        text = f"({name}) {describe(address)} is set although the instance is not MASTER; remove it with `ip addr del`"
+        text = f"({name}) {describe(address)} is set although the instance is not MASTER"
         yield make_finding("vrrp-stray-address", name, text)

@@ -80,6 +80,7 @@ class Tracking:
         self._check_names: frozenset[str] = frozenset()
         self._check_verdicts: Mapping[str, bool] = {}
         self._check_texts: Mapping[str, str] = {}
+        self._check_remedies: Mapping[str, str] = {}
         self._check_fitness: Mapping[str, Fitness] = {}
         self._unchecked: frozenset[str] = frozenset()
         self._files, self._processes = Files(loop, self.set_verdict), Processes(loop, self.set_verdict)
@@ -128,7 +129,7 @@ class Tracking:
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
         is_graded_anew = (message.failing_open, message.fitness) != (self.failing_open, self._check_fitness)
         is_graded_anew |= message.giving_errors != self.giving_errors
-        self.giving_errors = message.giving_errors
+        self.giving_errors, self._check_remedies = message.giving_errors, message.remedies
         self.standbys, self.failing_open, self._check_fitness = message.standbys, message.failing_open, message.fitness
         before = self.roles
         self.roles = {key: role for key, role in before.items() if key[0] != "check"}
@@ -295,6 +296,7 @@ class Tracking:
             "last": self._last(each.kind, each.name).get("last", ""),
             "output": self._outputs.get(each.name, "") if each.kind == "script" else "",
             "unchecked": self._is_unchecked(each),
+            "remedy": self._check_remedies.get(each.name, "") if each.kind == "check" else "",
         }
 
     def describe_left_out(self, instance: str) -> list[status_types.Tracked]:

@@ -61,6 +61,7 @@ CODES = (
         "The director cannot forward packets or run checks, or a tracked object fails, so it drops "
         "to priority 1 and lets another director take over.",
         "repair the cause that the message names",
+        covered_by=("tracker-down",),
     ),
     Code(
         "nothing-configured",

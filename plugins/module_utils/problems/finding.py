@@ -103,7 +103,9 @@ def _group_by_cause(findings: Iterable[Finding]) -> dict[Finding, list[str]]:
 
 def _name_subjects(cause: Finding, subjects: Sequence[str], titles: Mapping[str, str]) -> Finding:
     unnamed = [titles.get(subject, subject) for subject in subjects if subject not in cause.cause]
-    text = f"{list_names(unnamed)}: {cause.cause}" if unnamed else cause.cause
+    text = cause.cause
+    if unnamed:  # a list of names would push the cause out of sight
+        text = f"{text}; it affects {list_names(unnamed)}" if unnamed[1:] else f"{unnamed[0]}: {text}"
     return cause._replace(cause=text, subject=subjects[0] if subjects else "")
 
 

@@ -68,7 +68,7 @@ CODES = (
         ERROR,
         Source.PLAY | Source.GUARD,
         "A tracked object fails on the master. This is an error if all of them fail and there is no virtual service.",
-        "start or repair what is tracked",
+        "repair what is tracked, or correct its check",
         patience=1.5,
     ),
     Code(
@@ -76,8 +76,8 @@ CODES = (
         WARNING,
         Source.AGENT,
         "A tracked object fails and lowers the priority, or a tracked script cannot be started.",
-        "start or repair what is tracked",
-        covered_by=("tracker-down",),
+        "repair what is tracked, or correct its check",
+        covered_by=("tracker-down", "last-resort"),
     ),
     Code(
         "tracked-unchecked",

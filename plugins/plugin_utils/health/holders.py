@@ -224,4 +224,8 @@ def _check_trackers(survey: Survey, host: str, router: Router, address: str) -> 
         is_dark = (is_last_resort or len(failed) == len(router["trackers"])) and not survey.expected[host]["services"]
         cause = f"it holds {router['name']} although its tracked {' and '.join(failed)} fails"
         finding = make_finding("tracker-down", router["name"], cause, host=host)
+        for seen in survey.list_findings(report["findings"]):  # the agent knows what the check has seen
+            if seen.subject == finding.subject and finding.code in look_up(seen.code).covered_by:
+                finding = finding._replace(cause=f"it holds {finding.subject}, but {seen.omit_subject().cause}")
+                finding = finding._replace(remedy=seen.remedy)
         yield finding if is_dark else finding._replace(level=WARNING)

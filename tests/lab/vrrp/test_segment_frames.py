@@ -104,7 +104,7 @@ def test_the_agent_finds_it_and_its_end_by_itself(segment) -> None:
     logged = "segment: answers-for-vip (10.1.0.12): real server 10.1.0.12"
     assert wait(lambda: logged in Path("/run/dir1.log").read_text(), 10) is not None
     shown = segment["dir1"].run(*segment.agent("status"))
-    assert "! segment: real server 10.1.0.12" in shown
+    assert "! answers-for-vip: real server 10.1.0.12" in shown
     (row,) = segment.findings()
     segment["rs2"].run(*row["mend"].split())
     unix.ask({"command": "reload"}, segment.socket)

@@ -25,7 +25,8 @@ def unicast(peer: str) -> str:
 def await_critical(director, code: str) -> str:
     def list_texts() -> list[str]:
         rows = director.status()["problems"]
-        return [row["text"] for row in rows if row["code"] == code and row["severity"] == "critical"]
+        rows = [row for row in rows if row["code"] == code and row["severity"] == "critical"]
+        return [f"{row['text']}; {row['remedy']}" for row in rows]
 
     director.expect(list_texts)
     return list_texts()[0]

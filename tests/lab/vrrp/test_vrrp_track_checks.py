@@ -74,7 +74,7 @@ def test_a_dead_service_is_a_fault_and_with_a_weight_a_lower_priority(pair):
     pair.play(config(f"weight -20\n{HTTP}"))
     assert wait(lambda: pair.status()["instances"]["VI_1"]["state"] == "BACKUP", 10) is not None
     text = " ".join(pair.ours.run(*pair.agent, "status", *pair.socket, check=False).split())
-    assert f"VI_1 tracks check web, which is down ({failure}): it is BACKUP with priority 90" in text
+    assert f"VI_1: the tracked check web is down ({failure})" in text
     serve(pair)
     pair.moved(pair.ours)
 

@@ -134,7 +134,7 @@ def test_what_is_announced_to_which_routers() -> None:
     shown = render(status, colour=False)
     assert shown.endswith("\n\nAnnounced\n  192.0.2.80    announced\n  2001:db8::80  last resort")
     assert list_problems(status) == [
-        "the router 2001:db8::1 gets no routes: its BGP session is in state Connect; for details, run birdc show protocols all",
+        "the router 2001:db8::1 gets no routes: its BGP session is in state Connect",
         "2001:db8::80 is advertised only as a last resort",
     ]
     status["checker"]["announced"]["withdrawn"] = True

@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import 
 
 from lvs_agent.monitoring import problems
 
-from .clusters import ADDRESSES, VIP, WEB, Cluster, router, service
+from .clusters import ADDRESSES, SCRIPT, TRACKING, VIP, WEB, Cluster, router, service
 
 PORTS = (80, 81, 82, 83, 84)
 ERROR = {"kind": "bad-response", "text": "status 503", "status": 503}
@@ -57,7 +57,8 @@ def test_an_outage_of_five_services_is_one_error_with_the_cause_and_remedy_of_th
     verdict, status = fail_checks(monkeypatch, PORTS, result, fails_open=False)
     (row,) = status["problems"]
     (error,) = [problem for problem in verdict.render_problems() if "error[" in problem]
-    assert error.endswith(f"and 2 more: {row['cause']}\n  help: {row['remedy']}")
+    assert error.startswith(f"d1: error[no-server]: {row['cause']}; it affects {WEB}, ")
+    assert error.endswith(f"and 2 more\n  help: {row['remedy']}")
     assert result["text"] in verdict.summarise_failure()[0]
 
 
@@ -68,7 +69,7 @@ def test_servers_without_the_vip_are_one_error():
             path["address"] = f"{ADDRESSES[host]}:{port}"
             path["findings"] = [make_finding("address-missing", "", f"it does not have the VIP {VIP}")]
     (problem,) = judge_cluster(cluster.survey()).render_problems()
-    assert problem.startswith(f"r1, r2: error[address-missing]: {WEB}, ")
+    assert problem.startswith(f"r1, r2: error[address-missing]: it does not have the VIP {VIP}; it affects {WEB}, ")
 
 
 def test_a_code_is_ignored_under_its_former_name():
@@ -76,3 +77,12 @@ def test_a_code_is_ignored_under_its_former_name():
     cluster.give_address("d1", "d2")
     assert [problem.code for problem in judge_cluster(cluster.survey()).problems] == ["two-masters"]
     assert judge_cluster(cluster.survey(ignored=["two-holders"])).problems == []
+
+
+def test_a_failing_tracked_check_of_the_master_is_one_error_with_its_result():
+    cluster = Cluster(SCRIPT + router(TRACKING))
+    cluster.instance("d1")["failed"] = ["script primary"]
+    cluster.director("d1")["findings"] = [make_finding("last-resort", "V", "V: it gives 503", "read its log")]
+    assert judge_cluster(cluster.survey()).render_problems() == [
+        "d1: error[tracker-down]: it holds V, but it gives 503\n  help: read its log"
+    ]

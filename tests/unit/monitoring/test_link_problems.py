@@ -54,7 +54,7 @@ def collect(**parts):
     ("facts", "wanted", "says"),
     [
         ({"services": "other"}, ("director-differs", WARNING, "d2"), "connections are not handed over"),
-        ({"differs": 301}, ("revision-differs", WARNING, "d2"), "r2: run site.yml"),
+        ({"differs": 301}, ("revision-differs", WARNING, "d2"), "of the cluster, r2"),
         ({"both": 3}, ("two-masters", CRITICAL, "V"), "d2 is MASTER of V too"),
         ({"key": "/etc/k cannot be read"}, ("link-no-key", WARNING, ""), "/etc/k cannot be read"),
         ({"port": "Address already in use"}, ("link-no-port", WARNING, ""), "Address already in use"),

@@ -10,8 +10,10 @@ from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.loop import Loop
 from lvs_agent.monitoring import problems
+from lvs_agent.monitoring.public_status import make_public
 from lvs_agent.notify.scripts import NOT_STARTED
 from lvs_agent.plan import tracking as plan
+from lvs_agent.problem import make_finding
 from lvs_agent.vrrp.track import Tracked
 from lvs_agent.vrrp_process.child import make_plan
 from lvs_agent.vrrp_process.tracking import Tracking
@@ -71,3 +73,21 @@ def test_a_script_that_is_missing_at_load_is_listed_for_those_that_track_it(plac
     assert [listed[key] for key in ("state", "weight", "fault", "priority_change")] == ["left out", -20, False, 0]
     (problem,) = list_texts(V={"state": "MASTER", "tracked": [listed]})
     assert "script web, which is left out and so detects no failure (/no/such/file does not exist)" in problem
+
+
+def test_routers_with_the_same_fault_are_one_problem():
+    instances = {f"V{number}": {"state": "FAULT", "faults": ["interface eth0"]} for number in range(5)}
+    (row,) = problems.list_rows({"config": {"last_refusal": ()}, "processes": {}, "vrrp": {"instances": instances}})
+    assert (row["cause"], row["subjects"]) == ("5 virtual routers are in FAULT: interface eth0", list(instances))
+
+
+def test_the_page_hides_the_output_of_a_script_for_which_a_director_yields():
+    tracked = {"kind": "script", "name": "app", "state": "down", "failing": True, "fault": False}
+    instance = {"state": "MASTER", "tracked": [{**tracked, "last": "exit status 1", "output": "hunter2"}]}
+    status = {"config": {"last_refusal": (), "loaded_at": 0}, "processes": {}, "vrrp": {"instances": {"V": instance}}}
+    status["problems"] = problems.list_rows(status, [make_finding("last-resort", "V", "script app fails")])
+    assert [row["cause"].partition(",")[0] for row in status["problems"]] == [
+        "script app is down (exit status 1: hunter2)"
+    ]
+    make_public(status, [], [])
+    assert [row["cause"].partition(",")[0] for row in status["problems"]] == ["script app is down (exit status 1)"]

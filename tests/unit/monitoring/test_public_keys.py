@@ -23,7 +23,7 @@ MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.la
 MASKED |= {"ProblemRow.cause", "Readiness.obstacle"}
 PUBLIC = {
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
-    "LastRun": "running",
+    "LastRun": "running remedy",
     "Tracked": "kind name state failing weight reverse yields priority_change fault unchecked",
     "Tracker": "verdict",
     "ProcessCount": "processes",
