@@ -216,3 +216,17 @@ def test_notify_master_runs_when_the_address_is_there():
         d1.send_request("standby", seconds=600)
         cluster.run(15)
         assert [time for time, _argv in d2.scripts_run] == [cluster.list_arrivals()[-1].time]
+
+
+def test_scripts_are_told_fault_after_the_failed_units_have_stopped():
+    script = files.script("app", own("yield_on_failure"))
+    with start_pair(RUN, block("track_script", "app"), 'notify "/bin/true"', before=script) as (cluster, d1, _d2):
+        d1.unit_faults.add("slow")
+        d1.scripts_run.clear()
+        d1.failing_scripts.add("app")
+        cluster.run(SLOW_STOP_TIME + 10)
+        assert [argv[3] for _time, argv in d1.scripts_run if "INSTANCE" in argv] == ["BACKUP", "FAULT"]
+        d1.failing_scripts.clear()
+        cluster.run_until(lambda: "unit-failed" not in d1.peek("vrrp")["instances"]["V"]["priority_reasons"], 600)
+        cluster.run(1)
+        assert [argv[3] for _time, argv in d1.scripts_run if "INSTANCE" in argv][2:3] == ["BACKUP"]

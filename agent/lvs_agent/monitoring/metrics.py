@@ -234,7 +234,7 @@ def _states(status: Status) -> Iterator[Sample]:
 
 def _sample_unfit(status: Status) -> Iterator[Sample]:
     for name, each in read_instances(status).items():
-        yield (name,), float("tracked-fails" in each.get("priority_reasons", ()))
+        yield (name,), float(not {"tracked-fails", "unit-failed"}.isdisjoint(each.get("priority_reasons", ())))
 
 
 def _mastership_requests(status: Status) -> Iterator[Sample]:
@@ -353,7 +353,7 @@ FAMILIES: tuple[Family, ...] = (
     Family(
         "vrrp_unfit",
         "gauge",
-        "1 while it yields to any other host, because a tracked script or check with yield_on_failure fails.",
+        "1 while it yields to any other host, because its tracked application or a unit of `run` has failed.",
         ("vrrp_instance",),
         _sample_unfit,
     ),

@@ -78,8 +78,11 @@ class LastResort:
         return track.is_failing(tracked, self._tracking.verdicts.get((tracked.kind, tracked.name)))
 
     def is_unfit(self, name: str, *, was_unfit: bool) -> bool:
-        """Return whether keepalived would have this instance in FAULT, because what it tracks has failed for good."""
-        if Reason.TRACKED_FAILS not in self._arbiter.list_reasons(name):
+        """Return whether keepalived would have this instance in FAULT, because its application has failed."""
+        reasons = self._arbiter.list_reasons(name)
+        if Reason.UNIT_FAILED in reasons:
+            return True
+        if Reason.TRACKED_FAILS not in reasons:
             return False
         grades = (self._tracking.find_fitness(each) for each in self._routers[name].plan.tracked if each.yields)
         return was_unfit or max(grades, default=Fitness.FIT) >= Fitness.FAILING

@@ -770,7 +770,7 @@ class Routers:
 
     def _notify_fitness_soon(self, name: str) -> None:
         """Wait for the end of the present event, in which the instance and its group may still change their state."""
-        is_concerned = Reason.TRACKED_FAILS in self.arbiter.list_reasons(name)
+        is_concerned = not self.arbiter.list_reasons(name).keys().isdisjoint((Reason.TRACKED_FAILS, Reason.UNIT_FAILED))
         if is_concerned or self.continuity.is_notified_unfit(f"instance {name}"):
             self.loop.wake(("fitness", name), self.loop.now(), lambda _now: self._notify_fitness(name))
 
@@ -787,10 +787,12 @@ class Routers:
         notice = Notice.FAULT if is_unfit else Notice.BACKUP
         for member in members:
             if self.continuity.record_fitness(f"instance {member}", is_unfit=is_unfit):
-                self.notices.tell_instance(self.routers[member].plan, notice, self.routers[member].machine.priority)
+                router = self.routers[member]
+                tell = functools.partial(self.notices.tell_instance, router.plan, notice, router.machine.priority)
+                self.units.after_addresses(router, tell)
         for each in self.plan.groups:
             if name in each.members and self.continuity.record_fitness(f"group {each.name}", is_unfit=is_unfit):
-                self.notices.tell_group(each, notice)
+                self.units.after_addresses(self.routers[name], functools.partial(self.notices.tell_group, each, notice))
 
     def _run(self, job: Job) -> None:
         self._start_job(replace(job, secure=self.plan.process.script_security))
