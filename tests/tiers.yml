@@ -412,6 +412,7 @@ tiers:
   tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
   tests/lab/vrrp/test_client_request.py: all
   tests/lab/vrrp/test_finishing.py: {"*": all, "test_moves_*[3]": ci, test_a_stopped_agent_*: ci}
+  tests/lab/vrrp/test_finishing_everywhere.py: {"*": all, test_connections_behind_nat_*: ci, test_no_packet_circles_*: ci}
   tests/lab/vrrp/test_reset_connections.py:
     "*": all
     test_waiting_clients_*[standby]: ci

@@ -3,20 +3,28 @@
 """The ip(8) commands by which a former master keeps a VIP for its open TCP connections, and for nothing else.
 
 A VIP on `lo`, as on a real server, would need other ARP sysctls for the whole host, and the host's own programs would
-go on connecting to themselves. So the VIP gets no local route. A rule delivers only the TCP packets that arrive for it
-on its interface. IPv4 also needs the address, because the kernel sends from no other; IPv6 does not.
+go on connecting to themselves. So the VIP gets no local route. Rules deliver only the TCP and ICMP packets that arrive
+for it on its interface. IPv4 also needs the address, because the kernel sends from no other; IPv6 does not.
+
+So `ip address` shows an IPv4 VIP on this host too. A local route can take the place of the address only in the table
+`local`, and there it makes the host answer ARP for the VIP, name it in its own ARP requests, and never expire.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from ipaddress import ip_address
+from socket import IPPROTO_ICMP, IPPROTO_ICMPV6, IPPROTO_TCP
 from typing import NamedTuple
 
 from ..network import RETAINED_LABEL
 
 ROUTE_TABLE, RULE_PREFERENCE = 112112, 112
 _ROUTE = f"local default dev lo table {ROUTE_TABLE}"
+_PROTOCOLS = {4: (IPPROTO_TCP, IPPROTO_ICMP), 6: (IPPROTO_TCP, IPPROTO_ICMPV6)}
+"""ICMP tells a connection of a smaller MTU."""
+ALREADY_DONE = ("File exists", "No such process", "Command failed")
+"""What ip prints when `retain` is repeated."""
 _SPARE_LIFETIME = 10
 """Seconds after the deadline at which the kernel removes the address if no process has."""
 
@@ -32,19 +40,23 @@ class FloatingIp(NamedTuple):
     advert_int: float = 1.0
 
 
-def retain(floating: FloatingIp, seconds: int) -> str:
-    """Return the batch that keeps a VIP. For the moment between its last two commands, the VIP responds to ARP."""
-    vip = ip_address(floating.address)
-    packets = f"to {vip} iif {floating.interface} ipproto tcp"
-    commands = [
-        f"route replace {_ROUTE}",
-        # When systemd-networkd starts, it deletes all rules but its own and those with this protocol.
-        f"rule add pref {RULE_PREFERENCE} {packets} table {ROUTE_TABLE} protocol kernel",
-    ]
-    if vip.version == 4:
-        lifetimes = f"valid_lft {seconds + _SPARE_LIFETIME} preferred_lft 0"
-        commands.append(f"address add {vip}/32 dev lo label {RETAINED_LABEL} scope host {lifetimes}")
-        commands.append(f"route del local {vip} dev lo table local")
+def retain(seconds: Mapping[FloatingIp, int]) -> str:
+    """Return the batch that keeps VIPs of one family, each for so long.
+
+    For the moment between its last two commands, a VIP responds to ARP. The next process repeats the batch without
+    undoing it first, because a host that forwards packets would meanwhile send them back to the new master.
+    """
+    commands = [f"route replace {_ROUTE}"]
+    for floating, lifetime in seconds.items():
+        vip = ip_address(floating.address)
+        for protocol in _PROTOCOLS[vip.version]:
+            packets = f"to {vip} iif {floating.interface} ipproto {protocol}"
+            # When systemd-networkd starts, it deletes all rules but its own and those with this protocol.
+            commands.append(f"rule add pref {RULE_PREFERENCE} {packets} table {ROUTE_TABLE} protocol kernel")
+        if vip.version == 4:
+            lifetimes = f"valid_lft {lifetime + _SPARE_LIFETIME} preferred_lft 0"
+            commands.append(f"address replace {vip}/32 dev lo label {RETAINED_LABEL} scope host {lifetimes}")
+            commands.append(f"route del local {vip} dev lo table local")
     return "".join(f"{command}\n" for command in commands)
 
 
@@ -55,7 +67,7 @@ def release(addresses: Iterable[bytes], *, are_last: bool) -> str:
     """
     commands = []
     for vip in map(ip_address, addresses):
-        commands.append(f"rule del pref {RULE_PREFERENCE} to {vip} table {ROUTE_TABLE}")
+        commands += [f"rule del pref {RULE_PREFERENCE} to {vip} table {ROUTE_TABLE}"] * len(_PROTOCOLS[vip.version])
         if vip.version == 4:
             commands.append(f"address del {vip}/32 dev lo label {RETAINED_LABEL}")
     if are_last:

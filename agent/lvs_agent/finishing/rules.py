@@ -8,60 +8,91 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ..system.nftables import remove_table, replace_table
+from ..system.nftables import keep_nat, remove_table, replace_table
 
 if TYPE_CHECKING:
-    from .messages import Listing
+    from .messages import Flow, Listing
     from .retention import FloatingIp
 
 QUIET_TABLE = "lvs_agent_moving"
+NAT_TABLE = keep_nat("lvs_agent_finishing")
+"""A former master has it while it finishes connections with NAT, because its agent may stop meanwhile."""
 _FAMILIES = {4: ("ip", "ipv4_addr"), 16: ("ip6", "ipv6_addr")}
+_PASSED_TTL = 8
+"""A passed packet gets this TTL, and only one with a higher TTL is passed. So none can circle between two hosts that
+list the same connection. `fwd` itself lowers the TTL only in the latest kernels. Some is left to reach a container."""
+_TOO_BIG = {
+    4: "icmp type destination-unreachable icmp code frag-needed @th,160,96",
+    16: "icmpv6 type packet-too-big @th,288,128",
+}
+"""Matches the error of a router with a smaller MTU, and selects the bits that `_quote` gives."""
 
 
 def withhold_resets(addresses: Collection[bytes]) -> str:
     """Return the commands that drop the kernel's resets of unknown connections to these VIPs, and to no others.
 
-    Such a reset has no ACK flag. Those of a closed port and of an application have it, and pass.
+    Such a reset has no ACK flag. Those of a closed port and of an application have it, and pass. The reset of a
+    container has the VIP as its source only after NAT.
     """
     if not addresses:
         return remove_table("inet", QUIET_TABLE)
-    content = [f"add chain inet {QUIET_TABLE} output {{ type filter hook output priority -300; }}"]
+    content = [f"add chain inet {QUIET_TABLE} resets {{ type filter hook postrouting priority 300; }}"]
     for size, (family, _key_type) in _FAMILIES.items():
         if listed := ", ".join(sorted(str(ip_address(address)) for address in addresses if len(address) == size)):
             rule = f"{family} saddr {{ {listed} }} tcp flags & (rst | ack) == rst drop"
-            content.append(f"add rule inet {QUIET_TABLE} output {rule}")
+            content.append(f"add rule inet {QUIET_TABLE} resets {rule}")
     return replace_table("inet", QUIET_TABLE, content)
 
 
 def pass_packets(peer: str, listings: Sequence[Listing], floating: Mapping[bytes, FloatingIp]) -> str:
     """Return the commands that forward the packets of these connections to a linked host, and no others.
 
-    They leave from the hook `ingress`, so neither the firewall nor ip_forward has a say. `fwd` lowers the TTL, which
-    ends any circle. The connections expire in the kernel, so they need no agent to end at the deadline.
+    They leave from the hook `ingress`, so neither the firewall nor ip_forward has a say. The connections expire in the
+    kernel, so they need no agent to end at the deadline.
     """
     name = "lvs_agent_pass_" + ip_address(peer).packed.hex()
     if not listings:
         return remove_table("netdev", name)
+    # The kernel needs milliseconds for each chain, so the VIPs of one network share theirs.
+    by_way: dict[tuple[str, str, bytes], list[Listing]] = {}
+    for listing in listings:
+        vip = floating[listing.address]
+        by_way.setdefault((vip.device, vip.interface, listing.next_hop), []).append(listing)
     content = (
         line
-        for number, listing in enumerate(listings)
-        for line in _pass_listing(f"netdev {name}", f"vip{number}", listing, floating[listing.address])
+        for number, ((device, interface, _next_hop), together) in enumerate(by_way.items())
+        for line in _pass_listings(f"netdev {name}", f"way{number}", together, device, interface)
     )
     return replace_table("netdev", name, content)
 
 
-def _pass_listing(table: str, name: str, listing: Listing, floating: FloatingIp) -> Iterator[str]:
-    family, key_type = _FAMILIES[len(listing.address)]
-    # A switch floods a frame for an unknown MAC to all hosts, and each of them would send a copy.
-    to_vip = f"meta pkttype host {family} daddr {ip_address(listing.address)}"
-    key = f"{family} saddr . tcp sport . tcp dport"
-    elements = ", ".join(f"{ip_address(flow.client)} . {flow.client_port} . {flow.port}" for flow in listing.flows)
-    yield (
-        f"add set {table} {name} {{ type {key_type} . inet_service . inet_service; flags dynamic, timeout;"
-        f" size {len(listing.flows) + 1}; timeout {listing.seconds}s; elements = {{ {elements} }}; }}"
+def _pass_listings(table: str, name: str, listings: Sequence[Listing], device: str, interface: str) -> Iterator[str]:
+    next_hop = listings[0].next_hop
+    family, key_type = _FAMILIES[len(next_hop)]
+    flows = [(listing.address, flow) for listing in listings for flow in listing.flows]
+    vips = {listing.address: str(ip_address(listing.address)) for listing in listings}
+    key = f"{family} saddr . tcp sport . {family} daddr . tcp dport"
+    elements = ", ".join(
+        f"{ip_address(one.client)} . {one.client_port} . {vips[vip]} . {one.port}" for vip, one in flows
     )
-    yield f'add chain {table} {name} {{ type filter hook ingress device "{floating.device}" priority -500; }}'
+    yield (
+        f"add set {table} {name} {{ type {key_type} . inet_service . {key_type} . inet_service; flags dynamic, timeout;"
+        f" size {len(flows) + 1}; timeout {max(one.seconds for one in listings)}s; elements = {{ {elements} }}; }}"
+    )
+    yield f'add chain {table} {name} {{ type filter hook ingress device "{device}" priority -500; }}'
+    # A switch floods a frame for an unknown MAC to all hosts, and each of them would send a copy.
+    to_vip = f"add rule {table} {name} meta pkttype host {family} daddr {{ {', '.join(vips.values())} }}"
     # A client that uses its port again begins a new connection, which belongs here.
-    yield f"add rule {table} {name} {to_vip} tcp flags & (syn | ack) == syn delete @{name} {{ {key} }}"
-    target = f'fwd {family} to {ip_address(listing.next_hop)} device "{floating.interface}"'
-    yield f"add rule {table} {name} {to_vip} tcp flags & (syn | ack) != syn {key} @{name} {target}"
+    yield f"{to_vip} tcp flags & (syn | ack) == syn delete @{name} {{ {key} }}"
+    ttl = "ip ttl" if family == "ip" else "ip6 hoplimit"
+    passes = (
+        f'{ttl} > {_PASSED_TTL} {ttl} set {_PASSED_TTL} fwd {family} to {ip_address(next_hop)} device "{interface}"'
+    )
+    yield f"{to_vip} tcp flags & (syn | ack) != syn {key} @{name} {passes}"
+    quoted = ", ".join({_quote(vip, flow) for vip, flow in flows})
+    yield f"{to_vip} {_TOO_BIG[len(next_hop)]} {{ {quoted} }} {passes}"
+
+
+def _quote(vip: bytes, flow: Flow) -> str:
+    """Return the addresses and ports of a response as an ICMP error quotes them. nft compares at most 16 bytes."""
+    return "0x" + (vip + flow.client + flow.port.to_bytes(2, "big") + flow.client_port.to_bytes(2, "big"))[-16:].hex()

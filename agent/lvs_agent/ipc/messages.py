@@ -330,6 +330,8 @@ class Standing(NamedTuple):
     """It is master, and the kernel has refused one of its addresses, routes or rules."""
     gives_errors: bool = False
     """A check that it tracks is down by bad responses."""
+    has_lost_role: bool = False
+    """It is in FAULT because something that it or its sync group tracks has failed."""
 
 
 @dataclass(frozen=True)

@@ -46,6 +46,8 @@ class Connection(NamedTuple):
     """The index of the interface or VRF to which it is bound, or 0."""
     request: bytes = b""
     """For a local socket: the body of a request that concerns only this one."""
+    translation: bytes = b""
+    """If it has its address by NAT: the body of the request that deletes its entry of conntrack."""
 
 
 class Activity(NamedTuple):

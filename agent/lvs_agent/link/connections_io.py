@@ -123,6 +123,11 @@ def forget_translations(requests: Sequence[bytes]) -> None:
                 list(netlink_io.exchange(channel, message))
 
 
+def read_tcp_timeouts() -> dict[str, int]:
+    """Return the seconds for which conntrack keeps a silent connection, by `conntrack.TIMEOUTS`."""
+    return {name: _read_conntrack_setting(f"tcp_timeout_{name}") for name in conntrack.TIMEOUTS}
+
+
 def _read_conntrack_setting(name: str) -> int:
     """Return 0 if the module is not loaded."""
     with contextlib.suppress(OSError), open(f"/proc/sys/net/netfilter/nf_conntrack_{name}", "rb") as file:

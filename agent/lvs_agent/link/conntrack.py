@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from socket import IPPROTO_TCP
 from typing import NamedTuple
 
@@ -14,6 +15,8 @@ _ORIGINAL, _REPLY, _STATUS, _PROTOCOL_INFO, _TIMEOUT, _ID, _ZONE = 1, 2, 3, 4, 7
 _SEEN_REPLY, _SOURCE_NAT, _DESTINATION_NAT = 1 << 1, 1 << 4, 1 << 5  # IPS_*
 OPEN_STATES = {2: "syn_recv", 3: "established", 4: "fin_wait", 5: "close_wait", 6: "last_ack"}
 """The states in which a TCP connection still needs its packets, as the sysctls of their timeouts name them."""
+_SHORTER = ("unacknowledged", "max_retrans")
+TIMEOUTS = (*OPEN_STATES.values(), *_SHORTER)
 
 
 class Ends(NamedTuple):
@@ -51,6 +54,15 @@ def parse_translation(body: memoryview) -> Translation | None:
     identity = (netlink.attribute(kind, bytes(found[kind])) for kind in (_ID, _ZONE) if kind in found)
     request = b"".join((bytes(body[:4]), netlink.nested(_ORIGINAL, bytes(found[_ORIGINAL])), *identity))
     return Translation(protocol == IPPROTO_TCP, original, reply, state, _read_number(found, _TIMEOUT), request)
+
+
+def measure_silence(flow: Translation, timeouts: Mapping[str, int]) -> int:
+    """Return the seconds since the last packet of an open connection, in either direction.
+
+    Each packet starts the timeout of its state again, or a shorter one while data is under way.
+    """
+    started = (timeouts[name] for name in (flow.state, *_SHORTER) if timeouts[name] >= flow.seconds_left)
+    return max(0, min(started, default=0) - flow.seconds_left - 1)  # the kernel rounds down
 
 
 def _parse_tuple(view: memoryview) -> tuple[int, Ends]:

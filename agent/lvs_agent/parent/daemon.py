@@ -163,7 +163,7 @@ class Parent:
         self.watchdog.start()
         self._turn()
         self._stop_signals.close()
-        self._tables.remove()  # also for a restart, whose program may not know them
+        self._tables.remove(is_restart=self._restarting)
         if self._restarting:
             return EXEC_AGAIN
         if self.server is not None:

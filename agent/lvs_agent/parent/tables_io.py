@@ -10,6 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from ..system import nftables_io
+from ..system.nftables import change_table, keep_nat
 from ..table_keeper import TableKeeper
 
 if TYPE_CHECKING:
@@ -43,10 +44,16 @@ class FileTables:
         for keeper, table in zip(self._keepers, tables):
             keeper.keep(table)
 
-    def remove(self) -> None:
-        """Remove the tables. It blocks."""
-        for keeper in self._keepers:
-            nftables_io.remove(keeper.present if keeper.failure else keeper.wanted)
+    def remove(self, *, is_restart: bool) -> None:
+        """Remove the tables, also for a restart, whose program may not know them. It blocks.
+
+        A restart moves no VIP, so the connections that the master has opened from there must keep their NAT.
+        """
+        *others, outgoing = (keeper.present if keeper.failure else keeper.wanted for keeper in self._keepers)
+        for table in others:
+            nftables_io.remove(table)
+        if outgoing is not None:
+            nftables_io.run_nft(change_table(outgoing, keep_nat(outgoing.name) if is_restart else None))
 
 
 def _log_failure(keyword: str, level: int, harm: str, failure: str) -> None:

@@ -10,10 +10,10 @@ from __future__ import annotations
 import functools
 import logging
 import math
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ..finishing.departure import (
     Action,
@@ -61,12 +61,20 @@ class _FormerVip:
     floating: FloatingIp
     departure: Departure
     count: int | None = None
+    next_hop: bytes = b""
+    """The last one that was found. A restart of systemd-networkd takes the host's address away for a moment."""
     is_retained: bool = False
     listed_at: float = -math.inf
     """When the connections were last compared with the listing."""
     published_at: float = -math.inf
     aborted: set[Connection] = field(default_factory=set)
     """A kernel without SOCK_DESTROY goes on listing them."""
+
+
+class _Retention(NamedTuple):
+    vip: _FormerVip
+    listing: Listing
+    connections: Sequence[Connection]
 
 
 def _parse_record(value: Any) -> _FormerVip:
@@ -76,12 +84,17 @@ def _parse_record(value: Any) -> _FormerVip:
 
 
 class Finisher:
-    """The owner sets `find_situation`, which gives None for a VIP that has left the file, and `on_change`."""
+    """The owner sets `networks`, `on_change`, and `find_situation`, which gives None for a VIP that has left the file.
+
+    A hundred VIPs may leave together, so each survey ends with one run of `ip`, one save and one `on_change` for all.
+    """
 
     def __init__(self, loop: Loop, kernel: MovesKernel, worker: Worker, memory: Memory) -> None:
         self._loop, self._kernel, self._worker, self._memory = loop, kernel, worker, memory
         self.find_situation: Callable[[FloatingIp], Situation | None] = lambda _floating: None
         self.on_change: Callable[[], None] = lambda: None
+        self.networks: frozenset[str] = frozenset()
+        """The interfaces of all VIPs."""
         self.listings: dict[bytes, Listing] = {}
         self.version = 0
         """It changes when the others need the listings again."""
@@ -90,6 +103,8 @@ class Finisher:
         self.last_resets: dict[str, ResetConnections] = {}
         """By VIP, until it leaves again."""
         self._vips = {vip.floating.address: vip for vip in memory.recall(_parse_record).values()}
+        self._to_retain: list[_Retention] = []
+        self._to_release: list[bytes] = []
         self._is_surveying = self._is_survey_due = self._is_paused = False
         self._resets_end_at = -math.inf
         if self._vips:  # this tells a lingering process that it has a successor
@@ -105,13 +120,15 @@ class Finisher:
         """Whether some clients may still need a tickle."""
         return self._loop.now() <= self._resets_end_at
 
-    def depart(self, floating: FloatingIp) -> None:
-        """A VIP has just left this host."""
+    def depart(self, vips: Sequence[FloatingIp]) -> None:
+        """These VIPs have just left this host, and others may have come back."""
         now = self._loop.now()
-        self._vips[floating.address] = _FormerVip(floating, Departure(now, now + floating.timeout))
-        self.last_resets.pop(str(ip_address(floating.address)), None)
-        self._loop.cancel(("returned", floating.address))
-        self._save()
+        for floating in vips:
+            self._vips[floating.address] = _FormerVip(floating, Departure(now, now + floating.timeout))
+            self.last_resets.pop(str(ip_address(floating.address)), None)
+            self._loop.cancel(("returned", floating.address))
+        if vips:
+            self._save()
         self.survey()
 
     def list_unlisted(self) -> list[FloatingIp]:
@@ -155,7 +172,7 @@ class Finisher:
         if self._vips and not self._is_surveying:
             self._is_surveying = True
             surveyed, now = dict(self._vips), self._loop.now()
-            work = functools.partial(self._kernel.survey, frozenset(surveyed))
+            work = functools.partial(self._kernel.survey, frozenset(surveyed), self.networks)
             self._worker.run(work, functools.partial(self._on_surveyed, surveyed, now))
 
     def _on_surveyed(self, surveyed: dict[bytes, _FormerVip], asked_at: float, survey: Survey | str) -> None:
@@ -170,8 +187,12 @@ class Finisher:
                 self._end(address)
             else:
                 self._advance(vip, survey, asked_at)
-        self._save()
-        self.on_change()
+        retentions, self._to_retain = self._to_retain, []
+        if retentions:
+            vips = {one.vip.floating: (one.listing.seconds, one.connections) for one in retentions}
+            on_retained = functools.partial(self._on_retained, retentions, asked_at)
+            self._worker.run(functools.partial(self._kernel.retain, vips), on_retained)
+        self._conclude()
         if self._is_survey_due:
             self.survey()
         elif self._vips:
@@ -180,7 +201,7 @@ class Finisher:
 
     def _advance(self, vip: _FormerVip, survey: Survey, asked_at: float) -> None:
         address, now = vip.floating.address, self._loop.now()
-        rows = [row for row in survey.connections if row[0].address == address and row[0] not in vip.aborted]
+        rows = [row for row in survey.connections[address] if row[0] not in vip.aborted]
         # This host's own programs now send to the new master, which cannot pass their packets back to their source.
         own_clients = [row[0] for row in rows if row[0].peer == address or row[0].peer in survey.addresses]
         rows = [row for row in rows if row[0].peer != address and row[0].peer not in survey.addresses]
@@ -219,36 +240,41 @@ class Finisher:
                 self._abort(leaving)
                 vip.aborted.update(leaving)
                 connections = [connection for connection in connections if connection not in vip.aborted]
-            self._finish(vip, connections, _choose_next_hop(vip.floating, survey), asked_at)
+            vip.next_hop = _choose_next_hop(vip.floating, survey) or vip.next_hop
+            self._finish(vip, connections, asked_at)
             if connections and needs_probe(vip.departure, traffic, now):
                 probed = connections[:: math.ceil(len(connections) / _PROBED)]
                 self._worker.run(functools.partial(self._kernel.tickle, probed), _ignore)
 
-    def _finish(self, vip: _FormerVip, connections: Sequence[Connection], next_hop: bytes, asked_at: float) -> None:
+    def _finish(self, vip: _FormerVip, connections: Sequence[Connection], asked_at: float) -> None:
         address, seconds = vip.floating.address, math.ceil(vip.departure.deadline - self._loop.now())
         flows = tuple(Flow(connection.peer, connection.peer_port, connection.port) for connection in connections)
-        listing = Listing(address, next_hop, max(1, seconds), flows)
-
-        def on_retained(failure: str) -> None:
-            if self._vips.get(address) is not vip:
-                return
-            if failure:
-                self._record_failure(vip, failure)
-                self._reset(vip, connections, Reset.NOT_RETAINED)
-            else:
-                self.failure = ""
-                self._publish(vip, listing, asked_at)
-            self.on_change()
-
-        if not next_hop:
-            on_retained(f"{vip.floating.interface} has no address of its own to which packets could be passed")
-        elif vip.is_retained:
+        listing = Listing(address, vip.next_hop, max(1, seconds), flows)
+        if vip.is_retained:
             self._publish(vip, listing, asked_at)
-        else:
+        elif vip.next_hop:
             vip.is_retained = True
             count = format_count(vip.count or 0, "connection")
             log.info("(%s) finishes %s of %s within %d s", vip.floating.instance, count, ip_address(address), seconds)
-            self._worker.run(functools.partial(self._kernel.retain, vip.floating, seconds, connections), on_retained)
+            self._to_retain.append(_Retention(vip, listing, connections))
+        elif asked_at >= vip.departure.left_at + SUCCESSOR_TIMEOUT:
+            failure = f"{vip.floating.interface} has no address of its own to which packets could be passed"
+            self._record_failure(vip, failure)
+            self._reset(vip, connections, Reset.NOT_RETAINED)
+
+    def _on_retained(
+        self, retentions: Sequence[_Retention], asked_at: float, failures: Mapping[FloatingIp, str]
+    ) -> None:
+        self.failure = ""
+        for vip, listing, connections in retentions:
+            if self._vips.get(listing.address) is not vip:
+                continue
+            if vip.floating in failures:
+                self._record_failure(vip, failures[vip.floating])
+                self._reset(vip, connections, Reset.NOT_RETAINED)
+            else:
+                self._publish(vip, listing, asked_at)
+        self._conclude()
 
     def _publish(self, vip: _FormerVip, listing: Listing, asked_at: float) -> None:
         before, now = self.listings.get(listing.address), self._loop.now()
@@ -285,18 +311,26 @@ class Finisher:
         """delay: seconds after which the others stop passing its packets on."""
         vip = self._vips.pop(address)
         if vip.departure.began_at is not None or address in self.listings:
-            self._release([address])
+            self._to_release.append(address)
         self._memory.forget(address.hex())
-        self._save()
         if delay:
-            self._loop.wake(("returned", address), self._loop.now() + delay, lambda _now: self._withdraw(address))
+            self._loop.wake(("returned", address), self._loop.now() + delay, lambda _now: self._on_returned(address))
         else:
             self._withdraw(address)
 
     def _withdraw(self, address: bytes) -> None:
         if self.listings.pop(address, None) is not None:
             self.version += 1
-            self.on_change()
+
+    def _on_returned(self, address: bytes) -> None:
+        self._withdraw(address)
+        self._loop.wake((self, "returned"), self._loop.now() + SETTLE_TIME, lambda _now: self.on_change())
+
+    def _conclude(self) -> None:
+        released, self._to_release = self._to_release, []
+        self._release(released)
+        self._save()
+        self.on_change()
 
     def _release(self, addresses: Collection[bytes]) -> None:
         kept = [address for address, vip in self._vips.items() if vip.departure.began_at is not None]

@@ -32,7 +32,7 @@ log = logging.getLogger("peers")
 
 _DEPARTURES, _TABLES = "finishing", "passing"
 """No child has these names, so their memories outlast a stop."""
-_START_TIMEOUT, _POLL_INTERVAL = 2.0, 0.01
+_START_TIMEOUT, _POLL_INTERVAL = 8.0, 0.01
 _OWNER_INTERVAL = 0.2
 
 
@@ -41,10 +41,10 @@ def open_memories(handover_path: str) -> tuple[Memory, Memory]:
     return memory_io.open_memory(handover_path, _DEPARTURES), memory_io.open_memory(handover_path, _TABLES)
 
 
-def start(handover_path: str) -> None:
+def start(handover_path: str, networks: frozenset[str]) -> None:
     """Start the process, and wait until the records are its own: the unit's stop hook removes what nobody finishes."""
     try:
-        pid = ForkedCall(functools.partial(_linger, handover_path), -1).pid
+        pid = ForkedCall(functools.partial(_linger, handover_path, networks), -1).pid
     except OSError as error:
         log.error("no process can finish the open connections: %s", error.strerror)
         return
@@ -53,7 +53,7 @@ def start(handover_path: str) -> None:
         time.sleep(_POLL_INTERVAL)
 
 
-def _linger(handover_path: str) -> str:
+def _linger(handover_path: str, networks: frozenset[str]) -> str:
     rename("lvs-finishing")
     loop, terminations = Loop(), []
     loop.on_signal(signal.SIGTERM, lambda: terminations.append(signal.SIGTERM))
@@ -68,7 +68,7 @@ def _linger(handover_path: str) -> str:
             os._exit(0)
         return Situation(Successor.ABLE)
 
-    finisher.find_situation = find_situation
+    finisher.find_situation, finisher.networks = find_situation, networks
     finisher.survey()
     while finisher.is_busy and not terminations:
         loop.turn(_OWNER_INTERVAL)

@@ -79,6 +79,7 @@ class Moves:
         """Use this file."""
         before, self._floating = self._floating, plan_finishing.plan(document)
         self._interval = min((CLAIM_INTERVAL, *(floating.advert_int for floating in self._floating.values())))
+        self._finisher.networks = frozenset(floating.interface for floating in self._floating.values())
         self._held &= self._floating.keys()
         self._finisher.release_leftovers(self._floating.keys() - before.keys())
         if self._floating and not before:
@@ -90,20 +91,22 @@ class Moves:
 
     def on_states(self, states: Mapping[str, str]) -> None:
         """Take the states of the virtual routers. After a reload they may still have their former names."""
-        self._states = states
+        self._states, departed = states, []
         for address, floating in self._floating.items():
             if states.get(floating.instance) == "MASTER":
                 self._held.add(address)
                 self._asked.discard(address)
             elif floating.instance in states and address in self._held:
                 self._held.remove(address)
-                self._finisher.depart(floating)
-        self._finisher.survey()
+                departed.append(floating)
+        self._finisher.depart(departed)
         self._update()
 
     def on_standings(self, standings: messages.Standings) -> None:
         """Take the reasons for the priorities of the virtual routers."""
         self._standings, self._failing = standings.instances, identify_tracked(standings.failing)
+        self._finisher.survey()
+        self._update()
 
     def move_clients(self, request: messages.Request) -> messages.Answer:
         """Reset the connections of the VIPs that have left the named routers, or any; answer with those VIPs."""
@@ -146,7 +149,7 @@ class Moves:
         for worker in self._workers:
             worker.close()
         if self._finisher.is_busy:
-            lingering_io.start(self._handover_path)
+            lingering_io.start(self._handover_path, self._finisher.networks)
 
     def _find_situation(self, floating: FloatingIp) -> Situation | None:
         current = self._floating.get(floating.address)
@@ -160,20 +163,24 @@ class Moves:
         standing = self._standings.get(current.instance)
         return Situation(
             successor,
-            is_fault=self._states.get(current.instance) == "FAULT",
+            is_fault=self._has_lost_role(current),
             is_failing=standing is not None and _has_failed_by_itself(standing),
             gives_errors=standing is not None and standing.gives_errors,
             is_shared_failure=bool(self._failing) and any(one and self._failing <= one.failing for one in abilities),
             is_asked=floating.address in self._asked,
         )
 
+    def _has_lost_role(self, floating: FloatingIp) -> bool:
+        standing = self._standings.get(floating.instance)
+        return standing is not None and standing.has_lost_role
+
     def _find_claims(self) -> dict[str, finishing.Claims]:
         oldest = self._loop.now() - min(CLAIM_LIFETIME, CLAIM_ADVERTS * self._interval)
         return {peer: claims for peer, (claims, heard_at) in self._claims.items() if heard_at > oldest}
 
     def _list_claimed(self) -> frozenset[bytes]:
-        """A host in FAULT finishes nothing, so its clients need not wait for their resets."""
-        unlisted = (vip for vip in self._finisher.list_unlisted() if self._states.get(vip.instance) != "FAULT")
+        """A host that has lost its role finishes nothing, so its clients need not wait for their resets."""
+        unlisted = (vip for vip in self._finisher.list_unlisted() if not self._has_lost_role(vip))
         return frozenset((*self._held, *(vip.address for vip in unlisted)))
 
     def _is_sent(self) -> bool:

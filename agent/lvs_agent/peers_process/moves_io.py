@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import errno
+import logging
 import socket
 from collections.abc import Collection, Mapping, Sequence
 from ipaddress import ip_address
@@ -16,52 +17,80 @@ from ..link import connections_io
 from ..link.connections import find_family
 from ..programs_io import NOT_STARTED, run_program
 from ..system import addresses_io, nftables_io
+from ..system.nftables import change_table
+from . import translated
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import ProgramResult
 
     from ..finishing.retention import FloatingIp
     from ..link.connections import Activity, Connection
+    from ..link.conntrack import Translation
+
+log = logging.getLogger("peers")
 
 _ROUTES_TRIED, _DISCARD_PORT = 50, 9
 
 
 class Survey(NamedTuple):
-    """The host's addresses, each with its interfaces, and the connections of some former VIPs."""
+    """The host's addresses, each with its interfaces, and the connections of each former VIP."""
 
     addresses: Mapping[bytes, set[str]]
-    connections: Sequence[tuple[Connection, Activity]]
+    connections: Mapping[bytes, Sequence[tuple[Connection, Activity]]]
 
 
 class MovesKernel:
     """Methods that return a text return why they have failed, or ""."""
 
-    def survey(self, vips: Collection[bytes]) -> Survey | str:
-        """Return the connections of these VIPs."""
+    def survey(self, vips: Collection[bytes], networks: Collection[str]) -> Survey | str:
+        """Return the connections of these VIPs, also those behind NAT. networks: the interfaces that have VIPs."""
         try:
-            connections = list(connections_io.list_connections(vips))
-            addresses = addresses_io.list_addresses()
+            legs = translated.list_legs(_list_translations(), vips)
+            sockets = list(connections_io.list_connections({*vips, *(leg.inner.address for leg in legs)}))
+            addresses = {ip_address(text).packed: names for text, names in addresses_io.list_addresses().items()}
         except OSError as error:
             return f"the kernel does not list the connections (module tcp_diag): {error.strerror}"
-        return Survey({ip_address(address).packed: names for address, names in addresses.items()}, connections)
+        # A machine in the network of a VIP may have that as its gateway, and then responds through the new master.
+        behind = {
+            address
+            for address in {leg.inner.address for leg in legs} - addresses.keys()
+            if addresses.get(_find_source(address), set()).isdisjoint(networks)
+        }
+        timeouts = connections_io.read_tcp_timeouts() if behind else {}
+        connections: dict[bytes, list[tuple[Connection, Activity]]] = {vip: [] for vip in vips}
+        for row in translated.join(sockets, legs, behind, timeouts):
+            connections.get(row[0].address, []).append(row)
+        return Survey(addresses, connections)
 
-    def retain(self, floating: FloatingIp, seconds: int, connections: Sequence[Connection]) -> str:
-        """Keep a VIP for its open connections."""
-        if not any(_has_route(connection.peer) for connection in connections[:_ROUTES_TRIED]):
-            return "the route to the clients has left with the VIP"
-        _run_ip(len(floating.address), retention.release([floating.address], are_last=False), "-force")
-        return _explain("ip", _run_ip(len(floating.address), retention.retain(floating, seconds)))
+    def retain(self, vips: Mapping[FloatingIp, tuple[int, Sequence[Connection]]]) -> dict[FloatingIp, str]:
+        """Keep VIPs, each for so many seconds and for these connections. Return the failures."""
+        failures = {
+            floating: "the route to the clients has left with the VIP"
+            for floating, (_seconds, connections) in vips.items()
+            if not any(_find_source(connection.peer) for connection in connections[:_ROUTES_TRIED])
+        }
+        for size in {len(floating.address) for floating in vips.keys() - failures.keys()}:
+            seconds = {one: vips[one][0] for one in vips if len(one.address) == size and one not in failures}
+            if failure := _explain(_run_ip(size, retention.retain(seconds))):
+                failures.update(dict.fromkeys(seconds, failure))
+        if any(connection.translation for _seconds, connections in vips.values() for connection in connections):
+            nftables_io.run_nft(change_table(None, rules.NAT_TABLE))
+        return failures
 
     def release(self, addresses: Collection[bytes], kept: Collection[bytes]) -> None:
         """Remove whatever `retain` may have set for these VIPs. kept: those that stay."""
         for size in {len(address) for address in addresses}:
             of_family = [address for address in addresses if len(address) == size]
             are_last = all(len(address) != size for address in kept)
-            _run_ip(size, retention.release(of_family, are_last=are_last), "-force")
+            _run_ip(size, retention.release(of_family, are_last=are_last))
+        if not kept and not nftables_io.is_lost(rules.NAT_TABLE):
+            nftables_io.remove(rules.NAT_TABLE)
 
     def destroy(self, connections: Sequence[Connection]) -> None:
         """Abort local sockets, if the kernel can. While their VIP is kept, it sends the clients a reset."""
-        connections_io.destroy_sockets(connections)
+        connections_io.destroy_sockets([connection for connection in connections if connection.request])
+        if translations := [connection.translation for connection in connections if connection.translation]:
+            connections_io.forget_translations(translations)
 
     def tickle(self, connections: Sequence[Connection]) -> str:
         """Make these clients send a packet."""
@@ -88,20 +117,30 @@ class MovesKernel:
         return nftables_io.lacks_rules(nftables_io.INET, rules.QUIET_TABLE, 1)
 
 
-def _has_route(client: bytes) -> bool:
-    """Connecting a UDP socket sends nothing."""
+def _list_translations() -> list[Translation]:
+    """The connections of the host's own sockets can finish without this list."""
     try:
-        with socket.socket(find_family(client), socket.SOCK_DGRAM) as probe:
-            probe.connect((str(ip_address(client)), _DISCARD_PORT))
+        return connections_io.list_translations()
     except OSError as error:
-        return error.errno not in (errno.ENETUNREACH, errno.EHOSTUNREACH)
-    return True
+        log.warning("connections behind NAT break (module nf_conntrack_netlink): %s", error.strerror)
+        return []
 
 
-def _run_ip(address_size: int, batch: str, *options: str) -> ProgramResult:
-    return run_program(("ip", "-4" if address_size == 4 else "-6", *options, "-batch", "-"), batch)
+def _find_source(destination: bytes) -> bytes:
+    """Return this host's address on the route to a destination, or b"". Connecting a UDP socket sends nothing."""
+    try:
+        with socket.socket(find_family(destination), socket.SOCK_DGRAM) as probe:
+            probe.connect((str(ip_address(destination)), _DISCARD_PORT))
+            return ip_address(probe.getsockname()[0]).packed
+    except OSError as error:
+        return b"" if error.errno in (errno.ENETUNREACH, errno.EHOSTUNREACH) else bytes(len(destination))
 
 
-def _explain(program: str, result: ProgramResult) -> str:
-    reason = result.stderr.strip().partition("\n")[0][:200]
-    return f"{program}: {reason or f'exit status {result.status}'}" if result.status else ""
+def _run_ip(address_size: int, batch: str) -> ProgramResult:
+    return run_program(("ip", "-4" if address_size == 4 else "-6", "-force", "-batch", "-"), batch)
+
+
+def _explain(result: ProgramResult) -> str:
+    lines = result.stderr.strip().splitlines() or [f"exit status {result.status}"]
+    errors = [line for line in lines if not any(text in line for text in retention.ALREADY_DONE)]
+    return f"ip: {errors[0][:200]}" if result.status and errors else ""

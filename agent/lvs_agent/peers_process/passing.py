@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The new master's side of `finish_timeout`: passes packets on to the hosts that finish their connections.
 
-Every linked host sets these rules, because any of them may be master before the connections have ended. One worker
-sets all of them in their order, so the resets that a claim withholds pass only when the listing before it is loaded.
+Every linked host sets these rules, because any of them may be master before the connections have ended. The changes
+that have waited for nft are made in one transaction, so the resets that a claim withholds pass only when the listing
+before it is loaded.
 """
 
 from __future__ import annotations
@@ -45,6 +46,9 @@ class Passer:
     def __init__(self, loop: Loop, kernel: MovesKernel, worker: Worker, memory: Memory) -> None:
         self._loop, self._kernel, self._worker, self._memory = loop, kernel, worker, memory
         self.obstacle = ""
+        self._waiting: dict[str, str] = {}
+        """The commands for the table of each linked host, and for that of the resets."""
+        self._is_applying = False
         self._withheld = memory.take(_WITHHELD, _parse_addresses) or frozenset()
         self._tables = memory.recall(_parse_record)
         """By linked host: the number of its connections in the kernel's table, and when the last of them expires."""
@@ -68,11 +72,11 @@ class Passer:
         if known and not self.obstacle:
             deadline = self._loop.now() + max(listing.seconds for listing in known)
             self._tables[peer] = (sum(len(listing.flows) for listing in known), deadline)
-            self._apply(rules.pass_packets(peer, known, floating))
+            self._apply(peer, rules.pass_packets(peer, known, floating))
             self._save()
         elif self._tables.pop(peer, None) is not None:
             self._memory.forget(peer)
-            self._apply(rules.pass_packets(peer, (), {}))
+            self._apply(peer, rules.pass_packets(peer, (), {}))
             self._save()
 
     def expire(self, is_alive: Callable[[str], bool]) -> None:
@@ -86,13 +90,13 @@ class Passer:
         wanted = frozenset() if self.obstacle else addresses
         if wanted != self._withheld:
             self._withheld = wanted
-            self._apply(rules.withhold_resets(wanted))
+            self._apply(_WITHHELD, rules.withhold_resets(wanted))
             self._save()
 
     def audit(self) -> None:
         """Set that rule again if another program has removed it."""
         if self._withheld and self._kernel.has_lost_table():
-            self._apply(rules.withhold_resets(self._withheld))
+            self._apply(_WITHHELD, rules.withhold_resets(self._withheld))
 
     def clear(self) -> None:
         """Remove all rules."""
@@ -100,12 +104,18 @@ class Passer:
         self.expire(lambda _peer: False)
         self.withhold_resets(frozenset())
 
-    def _apply(self, commands: str) -> None:
-        def on_applied(failure: str) -> None:
-            if failure:
-                self._on_probed(self.obstacle or failure)
+    def _apply(self, table: str, commands: str) -> None:
+        self._waiting[table] = commands
+        if not self._is_applying:
+            self._on_applied("")
 
-        self._worker.run(functools.partial(self._kernel.run_nft, commands), on_applied)
+    def _on_applied(self, failure: str) -> None:
+        if failure:
+            self._on_probed(self.obstacle or failure)
+        commands, self._waiting = "\n".join(self._waiting.values()), {}
+        self._is_applying = bool(commands)
+        if commands:
+            self._worker.run(functools.partial(self._kernel.run_nft, commands), self._on_applied)
 
     def _probe(self, _now: float = 0.0) -> None:
         self._worker.run(self._kernel.find_obstacle, self._on_probed)

@@ -31,6 +31,13 @@ def name_table(name: str, instance: str | None) -> str:
     return re.sub(r"\W", "_", f"{name}_{instance}", flags=re.ASCII) if instance else name
 
 
+def keep_nat(name: str) -> Table:
+    """Return a table that begins no NAT. Without any such chain, the kernel would stop translating open connections."""
+    chain = f"inet {name} keep"
+    rules = (f"add chain {chain} {{ type nat hook postrouting priority 90; }}", f"add rule {chain} ct state new accept")
+    return Table(name, rules)
+
+
 def change_table(present: Table | None, wanted: Table | None) -> str:
     """Return commands that replace one table by another in one transaction. None is no table."""
     commands = [] if present is None else [remove_table("inet", present.name)]

@@ -735,7 +735,7 @@ class Routers:
             self.loop.wake("standings", self.loop.now(), self._report_standings)
 
     def _report_standings(self, _now: float) -> None:
-        standings = list_standings(self.routers, self.arbiter, self.tracking, self.primary_role)
+        standings = list_standings(self.routers, self.members, self.arbiter, self.tracking, self.primary_role)
         if standings != self._standings:
             self._standings = standings
             self.send_to_parent(standings)

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import URL_QUERY
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import REPLICA_TEXT
 
+from ..fault_cause import CauseKind
 from ..ipc import messages
 from ..vrrp import track
 from ..vrrp.reasons import RULES, Condition, Reason
@@ -23,15 +24,33 @@ if TYPE_CHECKING:
     from .tracking import Tracking
 
 _NAMED_OBJECTS = 3
+_OF_NETWORK = frozenset(
+    (
+        CauseKind.INTERFACE_MISSING,
+        CauseKind.INTERFACE_DOWN,
+        CauseKind.NO_ADDRESS,
+        CauseKind.SOURCE_MISSING,
+        CauseKind.NO_SOCKET,
+        CauseKind.NO_MEMBERSHIP,
+        CauseKind.NO_PACKET_SOCKET,
+        CauseKind.CANNOT_SEND,
+    )
+)
+"""The causes of FAULT that say nothing about the application. A restart of systemd-networkd brings them briefly."""
 
 
 def list_standings(
-    routers: Mapping[str, VirtualRouter], arbiter: Arbiter, tracking: Tracking, primary_role: PrimaryRole
+    routers: Mapping[str, VirtualRouter],
+    members: Mapping[str, Sequence[str]],
+    arbiter: Arbiter,
+    tracking: Tracking,
+    primary_role: PrimaryRole,
 ) -> messages.Standings:
-    """Return the standings of all instances."""
+    """Return the standings of all instances. members: those of each instance's sync group."""
     standings, verdicts, standbys = {}, tracking.verdicts, tracking.list_standbys()
     troubles: list[str] = []
     failing = {("check", name) for name in tracking.failing_open}
+    without_role = {name for name, instance in routers.items() if _has_lost_role(instance)}
     for name, instance in routers.items():
         for each in instance.plan.tracked:
             if (each.weight or each.yields) and track.is_failing(each, verdicts.get((each.kind, each.name))):
@@ -41,7 +60,12 @@ def list_standings(
         checks = (each.name for each in instance.plan.tracked if each.kind == "check" and not each.reverse)
         gives_errors = not tracking.giving_errors.isdisjoint(checks)
         standings[name] = messages.Standing(
-            reasons, arbiter.find_base_priority(name), penalty, bool(instance.kernel.refused), gives_errors
+            reasons,
+            arbiter.find_base_priority(name),
+            penalty,
+            bool(instance.kernel.refused),
+            gives_errors,
+            has_lost_role=not without_role.isdisjoint(members.get(name, (name,))),
         )
         troubles += _list_troubles(
             instance, arbiter, primary_role, standbys.union(primary_role.list_withheld(instance))
@@ -65,6 +89,11 @@ def _list_troubles(
         is_told = reason is Reason.TRACKED_FAILS and named
         if RULES[reason].condition not in (Condition.NONE, Condition.TAKEOVER) and not is_told:
             yield text
+
+
+def _has_lost_role(instance: VirtualRouter) -> bool:
+    """After a start, each check is a cause of FAULT until its first result, although nothing has failed."""
+    return any(not cause.is_pending and cause.kind not in _OF_NETWORK for cause in instance.causes)
 
 
 def explain_state(instance: VirtualRouter, arbiter: Arbiter, verdicts: track.Verdicts) -> str:

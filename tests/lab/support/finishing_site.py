@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 import contextlib
+import shutil
 import socket
 import subprocess
 import threading
 
-from netns import SLOWER, becomes, wait
+from netns import SLOWER, Host, becomes, wait
 from vrrp_segment import VIP, Director
 
-VIP6, PORT = "fd00::100", 8080
+VIP6, PORT, LARGE = "fd00::100", 8080, 200_000
 FIREWALL = """add table inet host
 add chain inet host input { type filter hook input priority 0; policy drop; }
 add rule inet host input ct state established,related accept
@@ -23,15 +24,16 @@ add chain inet host forward { type filter hook forward priority 0; policy drop; 
 """Stricter than firewalld's and ufw's."""
 
 
-def write_file(director, numbers, *, timeout=60, lines="nopreempt", yields=False, blocks=""):
+def write_file(director, numbers, *, timeout=60, lines="nopreempt", yields=False, blocks="", more=()):
     own = int(director.name[1:])
     peers = "".join(f"@lvs_agent peer 10.0.0.{number}\n" for number in numbers if number != own)
+    excluded = "".join(f"{address}/24\n" for address in more)
     return (
         f"global_defs {{\n{peers}@lvs_agent peer_key {'k' * 40}\n@lvs_agent peer_probe false\n}}\n"
         f"{blocks}vrrp_track_file health {{\nfile {director.folder}/health\n}}\n"
         f"vrrp_instance VI_1 {{\ninterface eth0\nvirtual_router_id 51\nversion 3\nadvert_int 0.5\npriority {210 - 10 * own}\n"
         f"{lines}\n@lvs_agent finish_timeout {timeout}\ntrack_file {{\nhealth weight {-100 if yields else 0}\n}}\n"
-        f"virtual_ipaddress {{\n{VIP}/24\n}}\nvirtual_ipaddress_excluded {{\n{VIP6}/64 preferred_lft 0\n}}\n}}\n"
+        f"virtual_ipaddress {{\n{VIP}/24\n}}\nvirtual_ipaddress_excluded {{\n{VIP6}/64 preferred_lft 0\n{excluded}}}\n}}\n"
     )
 
 
@@ -49,20 +51,16 @@ class Site(contextlib.ExitStack):
         self.callback(lambda: print(f"--- d3\n{director.log()[-4000:]}"))
         self.directors.append(director)
 
-    def start(self, *, without_nft=(), **options):
-        """d1 becomes master."""
-        self.options = options
+    def start(self, *, without_nft=(), counted=(), **options):
+        """d1 becomes master. counted: the programs of which each run adds a line to the file `runs`."""
+        self.options, self.counted = options, counted
         for number, director in enumerate(self.directors, 1):
             director.batch(f"addr add fd00::{number}/64 dev eth0 nodad", "link set lo up")
             director.run("sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
             for path in director.folder.iterdir():  # a standby or a record of the test before this one
                 path.unlink()
             (director.folder / "health").write_text("0")
-            with director:
-                listener = socket.create_server(("::", PORT), family=socket.AF_INET6, dualstack_ipv6=True)
-            self.callback(listener.close)
-            self.callback(listener.shutdown, socket.SHUT_RDWR)
-            threading.Thread(target=accept_clients, args=(listener, b"%d" % number), daemon=True).start()
+            self.listen(director, number)
             director.pristine = describe_kernel(director)
             self.serve(director, has_nft=director not in without_nft)
             becomes(lambda: (self.list_masters(), self.hosts.d1.status()["returning"]), (["d1"], {}), 15)
@@ -70,12 +68,15 @@ class Site(contextlib.ExitStack):
         return self.directors
 
     def serve(self, director, *, has_nft=True):
-        wrapper = []
+        scripts = {
+            name: f'echo {name} >>{director.folder}/runs; exec {shutil.which(name)} "$@"' for name in self.counted
+        }
         if not has_nft:
-            broken = director.folder / "nft"
-            broken.write_text("#!/bin/sh\nexit 1\n")
-            broken.chmod(0o755)
-            wrapper = ["env", f"PATH={director.folder}:/usr/sbin:/usr/bin"]
+            scripts["nft"] = "exit 1"
+        for name, script in scripts.items():
+            (director.folder / name).write_text(f"#!/bin/sh\n{script}\n")
+            (director.folder / name).chmod(0o755)
+        wrapper = ["env", f"PATH={director.folder}:/usr/sbin:/usr/bin"] if scripts else []
         (director.folder / "log").write_text("")
         director.serve(write_file(director, range(1, len(self.directors) + 1), **self.options), *wrapper)
 
@@ -95,26 +96,45 @@ class Site(contextlib.ExitStack):
     def list_masters(self):
         return [director.name for director in self.directors if f" {VIP}/24 " in director.run("ip", "-4", "address")]
 
-    def connect(self, address=VIP, host=None, source_port=0):
+    def connect(self, address=VIP, host=None, source_port=0, port=PORT):
         with host or self.hosts.client:
             client = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
         self.callback(client.close)
         client.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         client.bind(("", source_port))
         client.settimeout(5 * SLOWER)
-        client.connect((address, PORT))
+        client.connect((address, port))
         assert ask(client).isdigit()
         return client
 
     def connect_both(self):
         return [self.connect(VIP), self.connect(VIP6)]
 
+    def listen(self, host, number, port=PORT):
+        with host:
+            listener = socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True)
+        self.callback(listener.close)
+        self.callback(listener.shutdown, socket.SHUT_RDWR)
+        threading.Thread(target=accept_clients, args=(listener, b"%d" % number), daemon=True).start()
+
+    def attach(self, host, name, network):
+        """Return a host behind this one, with the addresses 172.`network`.0.2 and fd`network`::2."""
+        behind = Host(name)
+        self.callback(behind.close)
+        host.sysctl(**{"net/ipv4/ip_forward": 1, "net/ipv6/conf/all/forwarding": 1})
+        host.batch(f"link add inner up type veth peer name eth0 netns {behind.name}")
+        for number, (end, device) in enumerate(((host, "inner"), (behind, "eth0")), 1):
+            addresses = (f"172.{network}.0.{number}/24", f"fd{network}::{number}/64 nodad", f"fe80::{number}/64 nodad")
+            end.batch(*(f"addr add {address} dev {device}" for address in addresses), f"link set {device} up")
+        behind.batch(f"route add default via 172.{network}.0.1", f"route add ::/0 via fd{network}::1")
+        return behind
+
 
 def accept_clients(listener, number):
     def respond(connection):
         with connection, contextlib.suppress(OSError):
-            while connection.recv(1):
-                connection.send(number)
+            while question := connection.recv(1):
+                connection.sendall(number * (LARGE if question == b"L" else 1))
 
     with contextlib.suppress(OSError):
         while True:

@@ -8,8 +8,8 @@ import contextlib
 import socket
 
 import pytest
-from finishing_site import VIP6, Site, await_end, stand_by
-from netns import SLOWER, becomes
+from finishing_site import VIP6, Site, ask, await_end, stand_by
+from netns import SLOWER, becomes, wait
 from vrrp_segment import VIP, segment
 
 pytestmark = pytest.mark.netns(limit=200)
@@ -98,6 +98,17 @@ def test_a_linked_host_and_a_dhcp_server_see_the_own_address(lan, open_socket):
     d1, d2 = lan.directors
     assert find_source(open_socket(d1), open_socket(d2), "10.0.0.2") == "10.0.0.1"
     assert find_source(open_socket(d1, 68), open_socket(lan.hosts.client, 67), "10.0.0.9") == "10.0.0.1"
+
+
+def test_a_connection_from_the_vip_outlasts_a_restart_of_the_agent(lan):
+    d1 = lan.hosts.d1
+    lan.listen(lan.hosts.client, 9)
+    outgoing = lan.connect("10.0.0.9", d1)
+    restart, responses = d1.start(*d1.agent("restart"), log=f"{d1.folder}/restart"), set()
+    assert wait(lambda: responses.add(ask(outgoing)) or restart.poll() is not None, 30) is not None
+    assert responses == {"9"}
+    becomes(lambda: "snat" in d1.run("nft", "list ruleset"), True)
+    lan.await_link()
 
 
 def test_a_former_master_sends_nothing_from_the_vip(lan, open_socket):

@@ -248,8 +248,8 @@ class Worker:
 class MovesKernel:
     """No program of a simulated director has connections to a VIP, so there are none to finish."""
 
-    def survey(self, _vips):
-        return moves_io.Survey({}, ())
+    def survey(self, vips, _networks):
+        return moves_io.Survey({}, dict.fromkeys(vips, ()))
 
     def release(self, _addresses, _kept):
         pass

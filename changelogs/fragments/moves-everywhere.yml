@@ -1,0 +1,10 @@
+---
+minor_changes:
+  - The former master of a floating IP also finishes, and counts, the connections to a container's published port and to a redirected port.
+bugfixes:
+  - A move of a hundred VIPs no longer stalls their connections, because one run of ``ip`` and of ``nft`` serves all of them.
+  - A client behind a smaller MTU no longer hangs after a move. The new master passes the router's ICMP errors on.
+  - >-
+    A restart of systemd-networkd no longer resets the connections that a former master finishes, and neither does a restart of the agent
+    whose checks are slow to give their first result.
+  - No packet can circle between two hosts that both finish connections, also on kernels whose ``fwd`` does not lower the TTL.
