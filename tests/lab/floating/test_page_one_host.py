@@ -155,7 +155,8 @@ def test_a_recipe_serves_on_one_host_through_all_events(user, name):
     cluster, unit = pair.cluster, pair.service.unit
     pair.on_both(f"systemctl enable {unit}; systemctl start {unit} || :")  # OpenVPN cannot bind to the VIP yet
     try:
-        assert "the cluster serves" in deploy(user, name)
+        has_port = name == "postfix"
+        assert ("the cluster serves" if has_port else "the cluster holds its VIPs") in deploy(user, name)
         pair.settle()
         if name == "openvpn":
             assert "1 received" in connect_vpn(cluster)
