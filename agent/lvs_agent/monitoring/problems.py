@@ -32,12 +32,12 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
         except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
             text = f"a part of the status cannot be evaluated ({error!r})"
             problems.append(make_finding("status-incomplete", "", text))
-    reported = [_complete(problem, status) for problem in reported]
+    reported = _prefer_certificates([_complete(problem, status) for problem in reported], status)
     problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
     if any(problem.code == "two-masters" for problem in (*problems, *reported)):
         problems = [problem for problem in problems if (problem.code, problem.subject) != ("segment", "split-brain")]
     named = dict.fromkeys(problem.name_subject() for problem in (*problems, *reported))
-    return sorted(named, key=lambda problem: SEVERITIES.index(problem.severity))
+    return sorted(named, key=lambda one: (SEVERITIES.index(one.severity), one.code != "certificate-expired"))
 
 
 def list_rows(status: Status, reported: Iterable[Finding] = ()) -> list[ProblemRow]:
@@ -53,6 +53,13 @@ def name_services(status: Status) -> dict[str, str]:
 def read(status: Status) -> list[Finding]:
     """The problems in a status, one for each cause."""
     return [parse_status_row(row) for row in (status["problems"] if "problems" in status else list_rows(status))]
+
+
+def _prefer_certificates(reported: list[Finding], status: Status) -> list[Finding]:
+    """Leave out the failed requests to a service whose certificates have expired. They have no other cause."""
+    expired = {one.subject for one in reported if (one.code, one.severity) == ("certificate-expired", CRITICAL)}
+    keys = {service.get("key") for service in read_services(status) if service["name"] in expired} if expired else ()
+    return [one for one in reported if one.code != "not-served" or one.subject not in keys]
 
 
 def _complete(problem: Finding, status: Status) -> Finding:

@@ -11,6 +11,7 @@ import sys
 import time
 
 import pytest
+from dated_certificates import HOUR, SITE, Authority
 from netns import wait
 from vrrp_pair import VIP, Pair, instance
 
@@ -214,3 +215,32 @@ def test_a_check_that_cannot_be_made_is_a_problem_and_moves_no_vip(pair):
     assert pair.ours.has(VIP)
     pair.ours.run("ip", "address", "add", *source)
     assert wait(lambda: status(pair)["problems"] == [], 10) is not None
+
+
+@pytest.mark.needs("openssl")
+def test_a_certificate_is_reported_before_it_expires_and_then_moves_the_address(pair, tmp_path):
+    authority = Authority(tmp_path)
+
+    def serve_certificate(left):
+        words = ("-www", "-accept", "8443", "-key", str(authority.key), "-cert", str(authority.issue(12 * HOUR, left)))
+        return pair.ours.start("openssl", "s_server", *words, log="/dev/null")
+
+    def list_codes():
+        return [row["code"] for row in status(pair)["problems"]]
+
+    server = serve_certificate(HOUR)
+    check = f"SSL_GET {{\nconnect_port 8443\nsni_name {SITE}\nenable_sni\nreject_expired\nurl {{\npath /\n}}\n}}"
+    pair.play(config(check), rival=instance(100))
+    pair.moved(pair.ours)
+    assert wait(lambda: list_codes() == ["certificate-expiring"], 10) is not None
+    (row,) = status(pair)["tracker"]["certificates"]
+    assert row["expires_at"] == pytest.approx(time.time() + HOUR, abs=180)
+    pair.ours.stop(server)
+    server = serve_certificate(-1)
+    pair.moved(pair.theirs)
+    assert wait(lambda: list_codes()[:1] == ["certificate-expired"], 10) is not None
+    assert "the certificate expired on" in tracked(pair)["last"]
+    pair.ours.stop(server)
+    serve_certificate(4 * HOUR)
+    pair.moved(pair.ours)
+    assert wait(lambda: not list_codes(), 10) is not None

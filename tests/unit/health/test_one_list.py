@@ -16,13 +16,14 @@ from .clusters import ADDRESSES, SCRIPT, TRACKING, VIP, WEB, Cluster, router, se
 PORTS = (80, 81, 82, 83, 84)
 ERROR = {"kind": "bad-response", "text": "status 503", "status": 503}
 SILENT = {"kind": "silent", "text": "no response in 2 s"}
+EXPIRED = {"kind": "bad-response", "text": "the certificate expired", "expired": True}
 
 
 def make_cluster(ports):
     return Cluster(router() + "".join(service(head=f"{VIP} {port}") for port in ports))
 
 
-def fail_checks(monkeypatch, ports, result, *, fails_open):
+def fail_checks(monkeypatch, ports, result, *, fails_open, reported=()):
     """Return the verdict and the status when all servers accept connections and fail their checks."""
     cluster, services = make_cluster(ports), []
     for port in ports:
@@ -32,7 +33,7 @@ def fail_checks(monkeypatch, ports, result, *, fails_open):
         names = {"name": f"[{VIP}]:tcp:{port}", "key": f"TCP {VIP}:{port}"}
         services.append({**names, "quorum_up": True, "sorry_server": None, "servers": servers})
     status = {"config": {"last_refusal": []}, "processes": {}, "checker": {"kernel": "ok", "services": services}}
-    status["problems"] = problems.list_rows(status)
+    status["problems"] = problems.list_rows(status, reported)
     monkeypatch.setattr(director_io.neighbours_io, "find_unreachable", lambda _endpoints: {})
     for report in map(cluster.director, cluster.directors):
         report["table"] = report["table"] if fails_open else {}
@@ -42,6 +43,15 @@ def fail_checks(monkeypatch, ports, result, *, fails_open):
         report["kept"] = engine_state.list_kept(status)
         report["findings"] = list(engine_state.rename_services(engine_state.list_problems(status), status))
     return judge_cluster(cluster.survey()), status
+
+
+def test_expired_certificates_are_the_one_error_of_a_service_that_fails_open(monkeypatch):
+    expired = make_finding("certificate-expired", f"[{VIP}]:tcp:80", "the certificate of r1, r2 has expired")
+    reported = [make_finding("not-served", WEB, "2 of 2 requests failed"), expired]
+    verdict, status = fail_checks(monkeypatch, [80], EXPIRED, fails_open=True, reported=reported)
+    assert [(row["code"], row["severity"]) for row in status["problems"]] == [("certificate-expired", "critical")]
+    (error,) = [problem for problem in verdict.render_problems() if "error[" in problem]
+    assert (verdict.serves, error.endswith(f"{expired.cause}\n  help: {expired.remedy}")) == (False, True)
 
 
 def test_servers_that_are_kept_in_service_are_not_up(monkeypatch):
