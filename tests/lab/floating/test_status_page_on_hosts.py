@@ -4,30 +4,52 @@
 
 from __future__ import annotations
 
+import tarfile
+
 import pytest
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import peer_link, render
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 from browser import Browser
-from existing_pair import VIP, holders
+from cluster import Cluster
+from existing_pair import PAIR, VIP, holders, write
 from netns import becomes
-from recipe_hosts import paste_recipe
 from recipes import ADDRESSES
 
 pytestmark = pytest.mark.hosts
 
-CLUSTER = f"""lvs_cluster:
-  vip: {VIP}
-  track: {{unit: web, port: 80, path: /health}}
-  global_defs: {{metrics: 0.0.0.0}}
-"""
+DESCRIPTION = {
+    "vip": f"{VIP}/24",
+    "interface": "eth0",
+    "track": {"unit": "web", "port": 80, "path": "/health"},
+    "global_defs": {"metrics": "0.0.0.0"},
+}
 
 
 @pytest.fixture(scope="module")
-def cluster():
-    with paste_recipe("proxy") as user:
-        (user.folder / "group_vars" / "all.yml").write_text(CLUSTER)
-        for name in user.cluster.hosts:
-            user.cluster.ssh(name, "systemctl start web")
-        user.type("ansible-playbook -i inventory.yml lvs.cluster.site")
-        yield user.cluster
+def cluster(tmp_path_factory):
+    """With the file that the role would write. A play would take longer than all the tests."""
+    folder = tmp_path_factory.mktemp("page")
+    (folder / "agent").write_bytes(archive.build().data)
+    with tarfile.open(folder / "agent.tar", "w") as tar:
+        tar.add(folder / "agent", "opt/agent")
+    groups = {"all": list(ADDRESSES), "directors": list(ADDRESSES)}
+    inventory = Inventory(groups, lambda name: {"ansible_host": ADDRESSES[name], "lvs_cluster": DESCRIPTION})
+    cluster = Cluster.up(folder / "lab", PAIR)
+    try:
+        for name in cluster.hosts:
+            text = render.of_host(DESCRIPTION, name, inventory, "lvs_cluster").text
+            files = {
+                "/etc/keepalived/keepalived.conf": text.replace(peer_link.MANAGED_KEY, "k" * 32),
+                "/usr/local/bin/lvs-agent": '#!/bin/sh\nexec python3 -I /opt/agent "$@"\n',
+            }
+            cluster.unpack(name, folder / "agent.tar")
+            write(cluster, name, files)
+            cluster.ssh(name, "systemctl start web; systemd-run -u lvs-agent lvs-agent run -n")
+        becomes(lambda: len(holders(cluster)), 1, 60)
+        yield cluster
+    finally:
+        cluster.down()
 
 
 @pytest.fixture(scope="module")
@@ -40,6 +62,8 @@ def browser(cluster, tmp_path_factory):
 @pytest.fixture(scope="module")
 def failed_over(cluster, browser):
     """The former master, whose application is dead, and the new one, whose page is open."""
+    for name in cluster.hosts:
+        becomes(lambda name=name: cluster.ssh(name, "lvs-agent status", check=False).stdout[:11], "No problems", 60)
     (old,) = holders(cluster)
     (new,) = set(cluster.hosts) - {old}
     browser.call("Page.navigate", url=f"http://{ADDRESSES[new]}:9650/")
@@ -71,6 +95,6 @@ def test_the_failed_host_names_its_check_also_after_it_recovers(cluster, browser
     cluster.ssh(old, "systemctl start web")
     browser.await_texts("#events", "check service is up", "check service is down", "MASTER -> BACKUP: check service")
     browser.await_texts("#verdict", "No problems")
-    told = browser.read("body") + cluster.ssh(old, "lvs-agent status -v; journalctl -t lvs-agent").stdout
+    told = browser.read("body") + cluster.ssh(old, "lvs-agent status -v; journalctl -u lvs-agent").stdout
     assert "standby" not in told
     assert browser.complaints == []
