@@ -9,6 +9,7 @@ minor_changes:
   - >-
     doctor and the verdict show each cause once, with all services and hosts that it hits. The verdict's ``two-holders`` is now
     ``two-masters``, as in ``status``; ``lvs_ignore_findings`` and ``lvs-agent explain`` take both names.
+  - agent - ``dns-not-stored`` and ``ledger-not-stored`` are now reported as ``state-not-saved``, like every other file that cannot be written.
 bugfixes:
   - >-
     verdict - it no longer counts a server as up that fails its check and is kept in service. For a service without servers it gives

@@ -230,7 +230,7 @@ def test_a_full_disk_is_a_problem_and_stops_no_change():
     director = start("", ONE)
     director.is_disk_read_only = True
     assert change(director, ONE, TWO) == {ONE: 10, TWO: 10}
-    assert director.list_problems() == ["dns-not-stored"]
+    assert director.list_problems() == ["state-not-saved"]
     director.is_disk_read_only = False
     director.settle()
     assert (TWO in director.journal.read_text().strip(), director.list_problems()) == (True, [])

@@ -122,7 +122,7 @@ def test_a_director_that_cannot_store_a_drain_applies_it_and_says_so(start):
     assert_all_have(cluster, DRAINED)
     replace_checker(d2)
     assert_all_have(cluster, DRAINED)
-    assert d2.list_codes("checker") == ["ledger-not-stored"]
+    assert d2.list_codes("checker") == ["state-not-saved"]
     d2.is_disk_read_only = False
     wait(cluster, 11)
     assert not d2.list_codes("checker")

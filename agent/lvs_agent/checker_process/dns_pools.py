@@ -142,7 +142,7 @@ class DnsPools:
             yield from list_damage(self.file)
             if self.file.write_error:
                 text = f"the servers from DNS cannot be stored: {self.file.write_error}"
-                yield make_finding("dns-not-stored", "", text)
+                yield make_finding("state-not-saved", "", text)
 
     def _schedule_lookup(self, name: str, delay: float) -> None:
         self._loop.wake(("dns", name), self._loop.now() + delay, partial(self._look_up, name))

@@ -99,7 +99,7 @@ class LedgerKeeper:
         """List where the table may not be what the operator has asked for."""
         yield from list_damage(*self._store.files)
         if self.store_error:
-            yield make_finding("ledger-not-stored", "", self.store_error)
+            yield make_finding("state-not-saved", "", self.store_error)
         for key in sorted(self._checker.drains.spared):
             text = f"{key.server} gets clients in spite of its drain: it is the last working server of a service here"
             yield make_finding("drain-deferred", key.server, text)

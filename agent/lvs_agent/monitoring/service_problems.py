@@ -83,7 +83,8 @@ class _Results:
         """Return the result of the check that has taken a server out, or else of one that has just failed."""
         failed = [check for check in server["checks"] if check.get("ok") is False]
         if not failed:
-            return _Result()
+            is_rising = any(check.get("successes") for check in server["checks"])
+            return _Result(remedy="wait: its check passes again" if is_rising else "")
         check = min(failed, key=lambda check: check.get("up", True))
         kind, name = parse_kind(check.get("kind", "")), name_check(server, check)
         text = f"{name}: {check['text']}"
@@ -116,18 +117,24 @@ def _name_servers(service: Service) -> dict[str, str]:
     return {name: host if uses[host] == 1 else name for name, host in hosts.items()}
 
 
-def _list_faults(service: Service, results: _Results) -> Iterator[tuple[_Fault, str]]:
+def _list_faults(service: Service, results: _Results) -> list[tuple[_Fault, str]]:
     """List what is wrong with the servers of a service, each with the name of the server."""
-    names = _name_servers(service)
-    for server in service["servers"]:
-        name, reasons = names[server["name"]], read_reasons(server)
-        impairment = find_impairment(service, server, reasons)
-        if impairment and impairment.code == "server-drained":  # its application may well be stopped
-            yield _Fault(impairment.code, "drained"), name
-        elif impairment and not any(check.get("expired") for check in server["checks"]):  # it has a code of its own
-            yield _Fault(impairment.code, impairment.word, results.read(server)), name
-        if server.get("flapping") and ServerReason.DRAINED not in reasons:
-            yield _Fault("server-flapping", "flapping"), name
+    faults = [
+        (fault, server["name"]) for server in service["servers"] for fault in _judge_server(service, server, results)
+    ]
+    names = _name_servers(service) if faults else {}
+    return [(fault, names[server]) for fault, server in faults]
+
+
+def _judge_server(service: Service, server: Server, results: _Results) -> Iterator[_Fault]:
+    reasons = read_reasons(server)
+    impairment = find_impairment(service, server, reasons)
+    if impairment and impairment.code == "server-drained":  # its application may well be stopped
+        yield _Fault(impairment.code, "drained")
+    elif impairment:
+        yield _Fault(impairment.code, impairment.word, results.read(server))
+    if server.get("flapping") and ServerReason.DRAINED not in reasons:
+        yield _Fault("server-flapping", "flapping")
 
 
 def _judge_service(service: Service, results: _Results) -> Iterator[Finding]:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import connection_table, forwarded
+from ..problems.finding import make_finding
 from . import admission, mark_checks, response_checks, rule_checks, ruleset
 from .records import ERROR, RP_FILTER, WARNING, Finding, list_addresses, list_ports
 from .ruleset import Packet
@@ -130,7 +131,7 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
             remedy += f". If the kernel is built without it, as on Raspberry Pi OS, give the service {other}"
         yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
     if not facts.has_nft and any(service["snat"] or service["ports"] for service in expected["services"]):
-        yield Finding(ERROR, "nft-missing", "snat and ports need the program nft", "install the package nftables")
+        yield make_finding("nft-missing", "", "snat and ports need the program nft")
     for unit in facts.missing_units:
         remedy = (
             "use a name that `systemctl list-unit-files` shows there, or install the service; if it comes later, run"
@@ -145,10 +146,7 @@ def _check_host(expected: Requirements, facts: Facts) -> Iterator[Finding]:
         cause = f"{' and '.join(facts.engines)} run at the same time, and may undo each other's changes"
         yield Finding(WARNING, "second-engine", cause, f"systemctl disable --now {others}")
     if facts.firewall is None:
-        remedy = "install nft and iptables-save"
-        yield Finding(
-            WARNING, "firewall-unknown", "the firewall's rules cannot be read, so they were not checked", remedy
-        )
+        yield make_finding("firewall-unknown", "", "the firewall's rules cannot be read, so they were not checked")
     yield from _check_table_size(facts)
     count, limit = (int(facts.sysctls.get(name) or 0) for name in (CONNTRACK_COUNT, CONNTRACK_MAX))
     if limit and count > MAX_CONNTRACK_SHARE * limit:
@@ -156,7 +154,7 @@ def _check_host(expected: Requirements, facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, "conntrack-full", cause, f"sysctl -w net.netfilter.nf_conntrack_max={4 * limit}")
     if expected["needs_clock"] and not facts.is_clock_synchronised:
         cause = "the clock is not synchronised, and auth_hmac refuses adverts with another time"
-        yield Finding(WARNING, "clock", cause, "timedatectl set-ntp true")
+        yield make_finding("clock", "", cause)
 
 
 def _check_table_size(facts: Facts) -> Iterator[Finding]:
@@ -185,8 +183,7 @@ def _check_router(router: Router, facts: Facts) -> Iterator[Finding]:
     ]
     if all(tables):
         cause = f"{tables[0]} drops the adverts of other directors for {name}, so each of them becomes master"
-        remedy = "accept IP protocol 112 from the other directors, or let director_firewall do it"
-        yield Finding(ERROR, "vrrp-blocked", cause, remedy, name)
+        yield make_finding("vrrp-blocked", name, cause)
     own = list_addresses(facts.links)
     devices = {own.get(one["address"], "lo") for one in router["addresses"] if one["interface"] == interface}
     if not router["own_device"] or router["family"] != 4:
@@ -212,8 +209,7 @@ def _check_networks(router: Router, expected: Requirements, facts: Facts) -> Ite
             continue
         if not any(ipaddress.ip_address(one) in address.network for one in (*expected["gateways"], *servers)):
             cause = f"{address.ip} is outside the network of {item['interface']} ({networks[0]})"
-            remedy = "use an address of that network, unless a router sends this one to the directors"
-            yield Finding(WARNING, "outside-network", cause, remedy, item["address"])
+            yield make_finding("outside-network", item["address"], cause)
 
 
 def _check_service(service: Service, facts: Facts) -> Iterator[Finding]:

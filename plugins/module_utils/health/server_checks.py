@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import tunnels
+from ..problems.finding import make_finding
 from . import ruleset
 from .admission import suggest_opening
 from .records import ERROR, RP_FILTER, WARNING, Finding, format_endpoint, list_addresses
@@ -23,7 +24,6 @@ if TYPE_CHECKING:
 
 TUNNELS = ("ipip", "sit", "tunnel6", "gre", "gre6")
 _PROTOCOL_NUMBERS = {"ipip": 4, "ipv6": 41, "gre": 47}
-_RUN_SITE = "run lvs.cluster.site with this host among the real servers"
 
 
 class Host(NamedTuple):
@@ -78,7 +78,7 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     findings = []
     has_address = address in own or is_within(address, host.local)
     if not has_address:  # its ports are examined too, because a play adds the VIP but starts no application
-        findings.append(Finding(ERROR, "address-missing", f"it does not have the VIP {address}", _RUN_SITE))
+        findings.append(make_finding("address-missing", "", f"it does not have the VIP {address}"))
     elif server["method"] == "TUN":
         findings += [*_check_tunnel(host, service), *_check_outer(host, service, server)]
     if has_address and (server["method"] == "TUN" or has_other_route):
@@ -122,7 +122,7 @@ def check_port(host: Host, address: str, protocol: str, port: int, ingress: str)
     bound = sorted({one for one, number in host.listeners[protocol] if number == port})
     # /proc does not show IPV6_V6ONLY, so a socket on :: counts for both families.
     if not bound:
-        yield Finding(ERROR, "no-listener", f"nothing listens on port {port}/{protocol}", "start the service")
+        yield make_finding("no-listener", "", f"nothing listens on port {port}/{protocol}")
     elif not {address, "::", "0.0.0.0" if packet.family == 4 else "::"} & set(bound):
         cause = f"port {port}/{protocol} is bound to {', '.join(bound)} only, but clients connect to {address}"
         yield Finding(ERROR, "bound-elsewhere", cause, f"let the service listen on {address} too, or on all addresses")
@@ -136,7 +136,7 @@ def _check_tunnel(host: Host, service: Service) -> Iterator[Finding]:
     devices = [name for name, link in host.links.items() if link["kind"] in TUNNELS and link["up"]]
     modes = {max(host.sysctls.get(RP_FILTER.format(one), "") for one in ("all", name)) for name in devices}
     if not devices:
-        yield Finding(ERROR, "tunnel-down", "it has no tunnel interface that is up", _RUN_SITE)
+        yield make_finding("tunnel-down", "", "it has no tunnel interface that is up")
     elif service["family"] == 4 and modes == {"1"}:
         remedy = f"sysctl -w net.ipv4.conf.all.rp_filter=0 {RP_FILTER.format(devices[0])}=0"
         yield Finding(ERROR, "rp-filter", f"strict rp_filter drops what comes through {devices[0]}", remedy)

@@ -88,8 +88,9 @@ CODES = (
         "state-not-saved",
         WARNING,
         Source.AGENT,
-        "The agent cannot write the state file that it needs to resume after a restart.",
-        "make room in the file system that the message names",
+        "The agent cannot store what it needs after a restart, such as drains, run-time weights or servers from DNS.",
+        "make room in the file system that the message names, or make it writable",
+        aliases=("dns-not-stored", "ledger-not-stored"),
     ),
     Code(
         "python-replaced",

@@ -55,13 +55,6 @@ CODES = (
         "start the listed servers, or correct the records",
     ),
     Code(
-        "dns-not-stored",
-        WARNING,
-        Source.AGENT,
-        "The servers from DNS cannot be stored, so a reboot would begin with an older list.",
-        "make room on that file system, or make it writable",
-    ),
-    Code(
         "all-servers-drained",
         ERROR,
         Source.AGENT,
@@ -75,6 +68,7 @@ CODES = (
         Source.AGENT,
         "The healthy servers' weights do not reach a service's quorum.",
         "repair the servers, or lower quorum",
+        covered_by=("no-server",),
     ),
     Code(
         "server-lost",
@@ -358,13 +352,6 @@ CODES = (
         "Directors got different commands for a server while they were disconnected. The "
         "drain, or the lowest weight that was set, applies.",
         "repeat the command that you want",
-    ),
-    Code(
-        "ledger-not-stored",
-        WARNING,
-        Source.AGENT,
-        "Drains and run-time weights apply, but this director cannot store them.",
-        "free space in /var/lib/lvs-agent, or make it writable",
     ),
     Code(
         "server-unchecked",

@@ -185,7 +185,7 @@ def _explain_outage(survey: Survey, service: Service, pool: Pool, paths: Paths) 
     findings = [finding for known in down if known for finding in survey.list_findings(known[1]["findings"])]
     errors = [finding for finding in findings if finding.level == ERROR]
     for finding in survey.list_findings(report["findings"]):
-        if (finding.code, finding.subject) == ("all-servers-down", name) and not errors:
+        if finding.code in ("all-servers-down", "no-quorum") and finding.subject == name and not errors:
             return make_finding("no-server", name, finding.cause, finding.remedy, host=pool.director)
 
     drained = [server["address"] for server in service["servers"] if pool.failures.get(_name_server(server)) == DRAINED]

@@ -293,16 +293,19 @@ def _list_director_problems(survey: Survey, serving: Mapping[str, list[str]]) ->
 
 
 def _drop_repetitions(problems: list[Finding]) -> list[Finding]:
-    """Drop an agent's warning where the verdict has the same fault for that host, or for the cluster, by itself."""
+    """Drop an agent's warning where the verdict has the same fault by itself.
+
+    That is one of that host or of the whole cluster, or the error of a master that sees the same cause.
+    """
     by_subject: dict[str, list[Finding]] = {}
     for problem in problems:
         by_subject.setdefault(problem.subject, []).append(problem)
     kept = []
     for finding in problems:
-        if finding.level == WARNING and finding.subject:
-            others = [other for other in by_subject[finding.subject] if other.host in ("", finding.host)]
-            listed = [other for other in others if other.code != finding.code or other.level == ERROR]
-            if Source.AGENT in look_up(finding.code).sources and not drop_covered([finding], listed):
+        if finding.level == WARNING and finding.subject and Source.AGENT in look_up(finding.code).sources:
+            others = [one for one in by_subject[finding.subject] if one.code != finding.code or one.level == ERROR]
+            listed = [one for one in others if one.host in ("", finding.host) or one.cause == finding.cause]
+            if not drop_covered([finding], listed):
                 continue
         kept.append(finding)
     return kept

@@ -29,6 +29,7 @@ def fail_checks(monkeypatch, ports, result, *, fails_open, reported=()):
     for port in ports:
         check = {"check": "HTTP_GET", "up": False, "has_run": True, "ok": False, **result}
         state = {"alive": False, "held": fails_open, "weight": int(fails_open), "checks": [check]}
+        state["reasons"] = ["down", "kept"] if fails_open else ["down"]
         servers = [{"name": f"[{ADDRESSES[host]}]:tcp:{port}", "label": host, **state} for host in ("r1", "r2")]
         names = {"name": f"[{VIP}]:tcp:{port}", "key": f"TCP {VIP}:{port}"}
         services.append({**names, "quorum_up": True, "sorry_server": None, "servers": servers})
@@ -50,7 +51,7 @@ def test_expired_certificates_are_the_one_error_of_a_service_that_fails_open(mon
     reported = [make_finding("not-served", WEB, "2 of 2 requests failed"), expired]
     verdict, status = fail_checks(monkeypatch, [80], EXPIRED, fails_open=True, reported=reported)
     assert [(row["code"], row["severity"]) for row in status["problems"]] == [("certificate-expired", "critical")]
-    (error,) = [problem for problem in verdict.render_problems() if "error[" in problem]
+    (error,) = verdict.render_problems()
     assert (verdict.serves, error.endswith(f"{expired.cause}\n  help: {expired.remedy}")) == (False, True)
 
 
@@ -66,7 +67,7 @@ def test_servers_that_are_kept_in_service_are_not_up(monkeypatch):
 def test_an_outage_of_five_services_is_one_error_with_the_cause_and_remedy_of_the_status(monkeypatch, result):
     verdict, status = fail_checks(monkeypatch, PORTS, result, fails_open=False)
     (row,) = status["problems"]
-    (error,) = [problem for problem in verdict.render_problems() if "error[" in problem]
+    (error,) = verdict.render_problems()
     assert error.startswith(f"d1: error[no-server]: {row['cause']}; it affects {WEB}, ")
     assert error.endswith(f"and 2 more\n  help: {row['remedy']}")
     assert result["text"] in verdict.summarise_failure()[0]

@@ -133,7 +133,9 @@ def test_a_reader_is_silent_only_if_no_source_of_it_has_the_code(code, sources):
     names = [f'"{name}"' for name in (code.name, *code.aliases)]
     files = [file.relative_to(ROOT) for file, text in sources.items() if any(name in text for name in names)]
     assert list_reporters(code)
-    assert (Source.AGENT in code.sources) == any(file.parts[0] == "agent" and "cli" not in file.parts for file in files)
+    is_in_agent = any(file.parts[0] == "agent" and "cli" not in file.parts for file in files)
+    is_shared_rule = code.name == "vip-dropped"  # the agent calls file_rules.check_accept_mode
+    assert (Source.AGENT in code.sources) == (is_in_agent or is_shared_rule)
     assert (Source.SEGMENT in code.sources) == any("segment" in file.parts for file in files)
     if Source.GUARD in code.sources:
         assert code.patience is not None

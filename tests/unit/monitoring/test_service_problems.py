@@ -94,3 +94,9 @@ def test_each_service_keeps_its_metric_and_its_finding():
     status["problems"] = problems.list_rows(status)
     assert [labels for labels, _value in metrics._problems(status)] == [("server-down", n, "warning") for n in NAMES]
     assert split_status_rows(status["problems"]) == problems.collect(status)
+
+
+def test_a_server_that_recovers_needs_no_repair():
+    rising = {**server(2, 80, DEAD), "checks": [{"check": "HTTP_GET", "up": False, "successes": 1, **UP}]}
+    (row,) = problems.list_rows(make_status(lambda port: [server(1, port), rising], [80]))
+    assert (row["cause"], row["remedy"]) == ("r2 is down, rising", "wait: its check passes again")
