@@ -90,7 +90,8 @@ class DnsDirector(Director):
         return [address for address in (*ADDRESSES, OUTSIDE) if self.weights.get(address)]
 
     def list_problems(self):
-        return [problem.code for problem in self.find_problems("checker", "dns")]
+        problems = [*self.find_problems("checker", "dns"), *self.find_problems("checker", "state-not-saved")]
+        return [problem.code for problem in problems]
 
     def publish(self, *addresses, backups=(), failed=()):
         """Let DNS list these servers."""
