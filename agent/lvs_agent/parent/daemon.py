@@ -490,6 +490,7 @@ class Parent:
             problems.append(make_finding("python-replaced", "", text))
         problems += self.mastership_requests.list_problems()
         problems += self._primaries.list_problems()
+        problems += self._tables.list_problems()
         if self._socket_error:
             text = f"no control socket at {self.options.socket_path}: {self._socket_error}"
             problems.append(make_finding("no-control-socket", self.options.socket_path, text))

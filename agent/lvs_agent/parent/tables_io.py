@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
+from ..problem import Finding, make_finding
 from ..system import nftables_io
 from ..system.nftables import change_table, keep_nat
 from ..table_keeper import TableKeeper
@@ -43,6 +44,12 @@ class FileTables:
         """Set these tables."""
         for keeper, table in zip(self._keepers, tables):
             keeper.keep(table)
+
+    def list_problems(self) -> list[Finding]:
+        """Report only the table of `send_from_vip`. The short form sets the others whether or not they are needed."""
+        failure = self._keepers[-1].failure
+        text = f"the rules of send_from_vip are not set: {failure}"
+        return [make_finding("not-sent-from-vip", "", text)] if failure else []
 
     def remove(self, *, is_restart: bool) -> None:
         """Remove the tables, also for a restart, whose program may not know them. It blocks.

@@ -61,5 +61,6 @@ def _list_partners(document: model.Document) -> Iterator[str]:
     servers = [server for service in document.virtual_servers for server in service.server_blocks]
     for server in servers:
         yield from server.networks if isinstance(server, model.DnsPool) else (server.address,)
-    checks = [check for block in (*servers, *document.vrrp_track_checks) for check in block.checks]
+    checks = [check for server in servers for check in server.checks]
+    checks += [check for block in document.vrrp_track_checks for check in block.checks]
     yield from filter(None, (getattr(check, "connect_ip", None) for check in checks))

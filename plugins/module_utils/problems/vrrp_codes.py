@@ -191,6 +191,13 @@ CODES = (
         "read the unit's log with `journalctl -u`, repair it, and try it with `lvs-agent takeover`",
     ),
     Code(
+        "not-sent-from-vip",
+        WARNING,
+        Source.AGENT,
+        "The rules of `send_from_vip` cannot be set, so this host would send from its own address as master.",
+        "install nftables, and a kernel with its modules for NAT and `fib`; the agent tries again",
+    ),
+    Code(
         "reset-failed",
         WARNING,
         Source.AGENT,

@@ -72,7 +72,7 @@ class Site(contextlib.ExitStack):
             name: f'echo {name} >>{director.folder}/runs; exec {shutil.which(name)} "$@"' for name in self.counted
         }
         if not has_nft:
-            scripts["nft"] = "exit 1"
+            scripts["nft"] = "echo broken >&2; exit 1"
         for name, script in scripts.items():
             (director.folder / name).write_text(f"#!/bin/sh\n{script}\n")
             (director.folder / name).chmod(0o755)

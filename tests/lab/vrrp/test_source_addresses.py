@@ -125,3 +125,11 @@ def test_a_former_master_sends_nothing_from_the_vip(lan, open_socket):
     with pytest.raises(PermissionError):
         server.sendto(b"keepalive", at("10.0.0.9", 4000))
     assert exchange(client, open_socket(d2, VPN_PORT), VIP) == [VIP]
+
+
+def test_status_says_that_the_rules_cannot_be_set(lan):
+    d1 = lan.hosts.d1
+    d1.stop(d1.program, limit=20)
+    assert d1.run("nft", "list tables") == ""
+    lan.serve(d1, has_nft=False)
+    becomes(lambda: "the rules of send_from_vip are not set" in d1.problems(), True, 10)
