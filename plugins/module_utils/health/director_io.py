@@ -38,7 +38,7 @@ from . import (
     ruleset,
     server_checks,
 )
-from .records import DRAINED, Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
+from .records import Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
 from .snapshot import Snapshot, list_findings
 
 if TYPE_CHECKING:
@@ -371,7 +371,7 @@ def _find_reasons(expected: Requirements, table: dict[str, dict[str, int]], mess
         endpoint = format_endpoint(server["address"], server["port"])
         message = messages.get(endpoint) or messages.get(server["address"])  # the servers of a group have no port
         reason = f"port {server['check_port']}: {error}" if error else ""
-        if not is_up and message and (message != DRAINED or not error):
+        if not is_up and message and (message != engine_state.DRAINED or not error):
             reason = message  # what the check has seen, as in the status
         if reason:
             reasons[str(Member(name, endpoint))] = reason

@@ -12,13 +12,15 @@ from ..check_name import name_check
 from ..problems.finding import make_finding, split_status_rows
 from ..service_key import ServerKey, ServiceKey
 from ..text import printable
-from .records import DRAINED, Finding, name_service
+from .records import Finding, name_service
 
 if TYPE_CHECKING:
     from ..engine import keepalived_io
     from ..status_types import Status
     from .records import Instance, Router
 
+DRAINED = "drained"
+"""The reason of a server that passes its checks, and gets no clients."""
 STUCK = ("engine-stuck", "process-down", "process-starting", "no-ipvs")
 """The codes of an agent with a part that does not work."""
 

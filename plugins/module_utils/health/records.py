@@ -18,8 +18,6 @@ from ..service_key import ServiceKey
 ERROR, WARNING = declaration.ERROR, declaration.WARNING
 Finding = finding.Finding
 MASQUERADE = "masquerade"
-DRAINED = "drained"
-"""The reason of a server that passes its checks, and gets no clients."""
 RP_FILTER = "net/ipv4/conf/{}/rp_filter"
 
 

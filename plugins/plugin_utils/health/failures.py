@@ -24,8 +24,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.admission import is_admitted, is_allow_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks import EXPIRE_QUIESCENT
+from ansible_collections.lvs.cluster.plugins.module_utils.health.engine_state import DRAINED
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
-    DRAINED,
     Finding,
     Member,
     format_endpoint,

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.health.engine_state import DRAINED
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
-    DRAINED,
     ERROR,
     MASQUERADE,
     WARNING,
