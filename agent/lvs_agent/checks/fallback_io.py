@@ -18,8 +18,8 @@ from ..failure_kind import FailureKind
 from .protocols.http import HttpCheck
 from .protocols.mysql import MysqlCheck
 from .protocols.pgsql import PgsqlCheck
+from .session_io import SessionTask
 from .starttls import StartTls
-from .stream_io import StreamTask
 from .tls_settings import Tls
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ class _Fallback(NamedTuple):
     has_worked: bool = False
 
 
-class FallbackTask(StreamTask[FallbackCheck]):
+class FallbackTask(SessionTask[FallbackCheck]):
     """Keeps the other way while it works, so that the server does not log a failed connection for every check."""
 
     __slots__ = ("_fallback",)
@@ -71,18 +71,9 @@ class FallbackTask(StreamTask[FallbackCheck]):
         elif not outcome.ok:
             self._fallback = _choose_fallback(self.check, outcome, self.loop.now())
             if self._fallback is not None:
-                self._connect_again()
+                self.connect_again()
                 return
         super().close(outcome)
-
-    def _connect_again(self) -> None:
-        started = self.started
-        self.abandon()
-        self.start(self.loop.now())
-        if self.sock is None:  # this host could not connect, and tasks with an equal check wait for the outcome
-            self.wake_siblings()
-        else:
-            self.started = started  # pylint: disable=assigning-non-slot  # a slot of the generic base class
 
 
 def _is_response(outcome: Outcome) -> bool:

@@ -105,6 +105,15 @@ class Conversation(ABC):
         """Whether the rest of the answer has one time limit; otherwise each wait for data has its own."""
         return False
 
+    @property
+    def stays_open(self) -> bool:
+        """After an outcome: whether the server waits for `ask_again`."""
+        return False
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Return the request of the next attempt on this connection. is_last: its outcome ends the session."""
+        raise NotImplementedError
+
     @abstractmethod
     def opened(self) -> Step:
         """The connection is established."""

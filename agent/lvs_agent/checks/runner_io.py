@@ -17,12 +17,14 @@ from .protocols.bfd import BfdCheck, BfdTask
 from .protocols.load_agent import AgentCheck
 from .protocols.misc import MiscCheck
 from .protocols.ping import OptionalPingCheck
+from .protocols.redis import RedisCheck
 from .protocols.track_file import FileCheck
 from .protocols.udp import UdpCheck, trusts_silence
 from .protocols.upstream import UpstreamCheck
 from .refusal_queue import RefusalQueue
 from .scheduler import Schedule, State, carry_over, initial_state
 from .script_io import ScriptTask
+from .session_io import SessionTask
 from .stream_io import StreamTask
 from .transports import DatagramCheck, StreamCheck
 from .upstream_io import UpstreamTask
@@ -36,6 +38,7 @@ TASKS: dict[type, type[Task[Any]]] = {
     **dict.fromkeys(get_args(StreamCheck), StreamTask),
     **dict.fromkeys(get_args(DatagramCheck), DatagramTask),
     **dict.fromkeys(get_args(FallbackCheck), FallbackTask),
+    RedisCheck: SessionTask,
     AgentCheck: AgentTask,
     UpstreamCheck: UpstreamTask,
     OptionalPingCheck: OptionalPingTask,

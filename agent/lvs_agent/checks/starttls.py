@@ -38,6 +38,15 @@ class StartTls(Conversation):
         """Whether the server has offered TLS, even if the handshake has failed."""
         return self._inner.uses_tls
 
+    @property
+    def stays_open(self) -> bool:
+        """Whether the session does."""
+        return self._inner.stays_open
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Return the next request, inside TLS if that has begun."""
+        return self._current.ask_again(is_last=is_last)
+
     def opened(self) -> Step:
         """Begin in clear text."""
         return self._inner.opened()

@@ -58,6 +58,17 @@ class TlsConversation(Conversation):
         """Whether the handshake is complete."""
         return self._open
 
+    @property
+    def stays_open(self) -> bool:
+        """Whether the inner conversation does."""
+        return self._inner.stays_open
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Encrypt the next request."""
+        with contextlib.suppress(ssl.SSLError):  # the server has ended the session, which the next read shows
+            self._object.write(self._inner.ask_again(is_last=is_last))
+        return self._outgoing.read()
+
     def opened(self) -> Step:
         """Send the client hello."""
         return self._advance()
@@ -121,7 +132,7 @@ class TlsConversation(Conversation):
             outcome = self._judge_error(error)
         if outcome is not None:
             outcome = self._check_expiry(outcome)
-        if outcome is not None and self._open and self._tls.compliant:
+        if outcome is not None and self._open and self._tls.compliant and not self.stays_open:
             with contextlib.suppress(ssl.SSLError):
                 self._object.unwrap()
         self._flights += bool(self._outgoing.pending)

@@ -249,6 +249,8 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
         schedule = _repeat(own, max(interval, own.delay_loop) if may_go_upstream else interval)
         if isinstance(check, UpstreamCheck) and block.yield_on_failure:
             yield NetworkCondition(check.name, schedule, replace(check, may_fail_alone=True))
+        elif isinstance(check, (MysqlCheck, PgsqlCheck, RedisCheck)) and interval < 1:
+            yield NetworkCondition(check.name, schedule, replace(check, keeps_session=True))
         else:
             yield NetworkCondition(check.name, schedule, check)
     if block.yield_on_failure and not block.one_primary:  # a check that fails closed would leave no master

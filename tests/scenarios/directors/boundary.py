@@ -262,7 +262,8 @@ def _list_modules():
 def _list_models():
     tasks = dict(runner_io.TASKS)
     for check, task in tasks.items():
-        if task in (runner_io.StreamTask, runner_io.FallbackTask, runner_io.DatagramTask, runner_io.ScriptTask):
+        streams = (runner_io.StreamTask, runner_io.SessionTask, runner_io.FallbackTask)
+        if task in (*streams, runner_io.DatagramTask, runner_io.ScriptTask):
             tasks[check] = servers.Attempts
     return [
         # processes

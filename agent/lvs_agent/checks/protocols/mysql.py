@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import hashlib
 import struct
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ...failure_kind import FailureKind
@@ -70,6 +70,7 @@ class MysqlCheck(TlsCheck):
     tls: Tls | None = None
     needs_quorum: bool = False
     asks_role: bool = False
+    keeps_session: bool = field(default=False, repr=False)
     name = "MYSQL_CHECK"
     steps = 1
 
@@ -140,6 +141,8 @@ class _Session(Upgradable):
         "_examination",
         "_greeted",
         "_handle",
+        "_is_idle",
+        "_is_last",
         "_known_outcome",
         "_names",
         "_node",
@@ -160,6 +163,21 @@ class _Session(Upgradable):
         self._columns = -1
         self._names: list[str] = []
         self._rows: Rows = None
+        self._is_last, self._is_idle = not check.keeps_session, False
+
+    @property
+    def stays_open(self) -> bool:
+        """Whether the server is ready for a query."""
+        return self._is_idle
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Repeat all queries."""
+        self._is_last, self._is_idle, self._node = is_last, False, None
+        self._examination = examine_node(asks_role=self._check.asks_role)
+        return self._begin_queries()[0]
+
+    def _begin_queries(self) -> Step:
+        return self._send_query(next(self._examination)) if self._check.needs_quorum else self._ask_node(Node())
 
     def opened(self) -> Step:
         """Wait for the server's greeting. After the handshake of TLS, log in."""
@@ -251,7 +269,7 @@ class _Session(Upgradable):
         if self._known_outcome is not None:
             return encode_packet(0, _QUIT), self._known_outcome
         self._handle = self._result
-        return self._send_query(next(self._examination)) if self._check.needs_quorum else self._ask_node(Node())
+        return self._begin_queries()
 
     def _switch_method(self, plugin: str, nonce: bytes) -> bytes:
         if self._known_outcome is not None:
@@ -288,7 +306,7 @@ class _Session(Upgradable):
         if node.fault:
             return encode_packet(0, _QUIT), Outcome(False, node.fault)
         if self._check.query is None:
-            return _succeed("accepts the login", node)
+            return encode_packet(0, _QUIT), _succeed("accepts the login", node)
         return self._send_query(self._check.query)
 
     def _result(self, _number: int, content: bytes) -> Step:
@@ -309,13 +327,22 @@ class _Session(Upgradable):
         elif self._rows is None:
             self._rows = [] if is_eof else None
         elif node is not None:
-            no_row = NO_ROW._replace(lineage=node.lineage)
-            return (encode_packet(0, _QUIT), no_row) if is_eof else _succeed("the query gives a row", node)
+            return self._judge_rows(node, is_eof=is_eof)
         elif is_eof:
             return self._examine_further(self._rows)
         elif len(self._rows) < _MAX_ROWS:
             self._rows.append(dict(zip(map(str.lower, self._names), _decode_row(content))))
         return b"", None
+
+    def _judge_rows(self, node: Node, *, is_eof: bool) -> Step:
+        """The first row of the user's query decides. Only a session that goes on has to read the others."""
+        if not is_eof:
+            self._rows = [{}]
+            if not self._is_last:
+                return b"", None
+        outcome = _succeed("the query gives a row", node) if self._rows else NO_ROW._replace(lineage=node.lineage)
+        self._is_idle = not self._is_last
+        return b"" if self._is_idle else encode_packet(0, _QUIT), outcome
 
     def _read_error(self, stage: str, content: bytes) -> Outcome:
         """Return the outcome of an error packet."""
@@ -329,7 +356,6 @@ class _Session(Upgradable):
         return Outcome(False, f"{stage}: {code} {reason}", kind=kind)
 
 
-def _succeed(text: str, node: Node) -> Step:
+def _succeed(text: str, node: Node) -> Outcome:
     text = f"{text}, but {node.remark}" if node.remark else text
-    outcome = Outcome(True, text, is_equal=node.is_equal, is_read_only=node.is_desynced, lineage=node.lineage)
-    return encode_packet(0, _QUIT), outcome
+    return Outcome(True, text, is_equal=node.is_equal, is_read_only=node.is_desynced, lineage=node.lineage)

@@ -17,7 +17,7 @@ import hmac
 import re
 import secrets
 import struct
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ...failure_kind import FailureKind
@@ -142,6 +142,7 @@ class PgsqlCheck(TlsCheck):
     tls: Tls | None = None
     asks_role: bool = False
     hides_password: bool = False
+    keeps_session: bool = field(default=False, repr=False)
     name = "PGSQL_CHECK"
     steps = 1
 
@@ -177,6 +178,8 @@ class _Session(Upgradable):
         "_awaits_tls",
         "_buffer",
         "_check",
+        "_is_idle",
+        "_is_last",
         "_known_outcome",
         "_logged_in",
         "_login",
@@ -195,6 +198,21 @@ class _Session(Upgradable):
         self._rows = 0
         self._known_outcome: Outcome | None = None
         """Set while ROLE_QUERY runs, whose failure is none of the check."""
+        self._is_last, self._is_idle = not check.keeps_session, False
+
+    @property
+    def stays_open(self) -> bool:
+        """Whether the server is ready for a query."""
+        return self._is_idle
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Repeat the query."""
+        self._is_last, self._is_idle, self._rows, self._known_outcome = is_last, False, 0, None
+        return message(b"Q", octets(self._check.query or "") + b"\0")
+
+    def _finish(self, outcome: Outcome) -> Step:
+        self._is_idle = not self._is_last
+        return b"" if self._is_idle else _TERMINATE, outcome
 
     def opened(self) -> Step:
         """Ask for TLS first, if the check may use it."""
@@ -277,7 +295,9 @@ class _Session(Upgradable):
         if self._known_outcome is not None:
             if kind == b"D":
                 self._known_outcome = _add_role(self._known_outcome, content[6:])
-            return (_TERMINATE, self._known_outcome) if kind in (b"E", b"Z") else (b"", None)
+            if kind == b"Z":
+                return self._finish(self._known_outcome)
+            return (_TERMINATE, self._known_outcome) if kind == b"E" else (b"", None)
         if kind == b"E":
             return b"", self._read_error(content)
         if kind == b"R":
@@ -295,7 +315,7 @@ class _Session(Upgradable):
             return message(b"Q", octets(query) + b"\0"), None
         outcome = _GIVES_ROW if self._rows else NO_ROW
         if not self._check.asks_role:
-            return _TERMINATE, outcome
+            return self._finish(outcome)
         self._known_outcome = outcome
         return message(b"Q", ROLE_QUERY.encode() + b"\0"), None
 

@@ -33,12 +33,13 @@ class RedisCheck(TlsCheck):
     login: str | None = None
     password: str | None = field(default=None, repr=False)
     tls: Tls | None = None
+    keeps_session: bool = field(default=False, repr=False)
     name = "REDIS_CHECK"
     steps = 1
 
     def converse(self, _step: int) -> Conversation:
         """Start one session."""
-        return _Session(self.login, self.password)
+        return _Session(self.login, self.password, is_last=not self.keeps_session)
 
 
 def _quote(word: str) -> bytes:
@@ -46,13 +47,23 @@ def _quote(word: str) -> bytes:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_is_logging_in", "_login", "_password")
+    __slots__ = ("_buffer", "_is_last", "_is_logging_in", "_login", "_password")
     END_KIND = FailureKind.REFUSED
 
-    def __init__(self, login: str | None, password: str | None) -> None:
-        self._login, self._password = login, password
+    def __init__(self, login: str | None, password: str | None, *, is_last: bool) -> None:
+        self._login, self._password, self._is_last = login, password, is_last
         self._is_logging_in = login is not None or password is not None
         self._buffer = b""
+
+    @property
+    def stays_open(self) -> bool:
+        """Redis needs no farewell."""
+        return not self._is_last
+
+    def ask_again(self, *, is_last: bool) -> bytes:
+        """Ask without a login."""
+        self._buffer, self._is_last = b"", is_last
+        return _QUESTION
 
     def opened(self) -> Step:
         """Log in, or ask at once."""
