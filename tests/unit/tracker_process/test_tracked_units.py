@@ -4,16 +4,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import threading
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from jeepney.low_level import Parser
-from jeepney.wrappers import new_method_return
+from jeepney.low_level import HeaderFields, Parser
+from jeepney.wrappers import DBusAddress, new_error, new_method_return, new_signal
 
 from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
+from lvs_agent.tracker_process import units_io
 from lvs_agent.tracker_process.child import Tracker
 
 FILE = """@lvs_agent vrrp_track_check web {
@@ -32,15 +34,20 @@ vrrp_instance V {
 """
 
 
-def serve(listener, properties):
+def serve(listener, properties, calls, refused=""):
     connection, parser = listener.accept()[0], Parser()
-    with connection:
+    with connection, contextlib.suppress(ConnectionResetError):
         connection.recv(4096)
         connection.sendall(b"OK " + b"0" * 32 + b"\r\n")
         while data := connection.recv(4096):
             for call in parser.feed(data.removeprefix(b"BEGIN\r\n")):
-                if call.body:
+                member = call.header.fields[HeaderFields.member]
+                calls.append((connection, member, *call.body[-1:]))
+                if member == "Get":
                     answer = new_method_return(call, "v", (("s", properties[call.body[1]]),))
+                else:
+                    answer = new_error(call, "lab.Refused") if member == refused else new_method_return(call)
+                with contextlib.suppress(BrokenPipeError):
                     connection.sendall(answer.serialise(serial=1))
 
 
@@ -68,8 +75,8 @@ def test_a_unit_that_does_not_exist_differs_from_a_stopped_one(
             loop.stop()
 
     with socket.create_server(f"{tmp_path}/bus", family=socket.AF_UNIX) as listener:
-        properties = {"ActiveState": active, "LoadState": load}
-        threading.Thread(target=serve, args=(listener, properties), daemon=True).start()
+        properties = {"ActiveState": active, "LoadState": load, "Id": "a.service"}
+        threading.Thread(target=serve, args=(listener, properties, []), daemon=True).start()
         tracker = Tracker(loop, receive, {})
         tracker.configure(conf.read(FILE, "f").document)
         loop.wake("limit", loop.now() + 20, lambda _now: loop.stop())
@@ -78,3 +85,33 @@ def test_a_unit_that_does_not_exist_differs_from_a_stopped_one(
     (report,) = reports
     assert report.texts["web"] == f"a.service: {text}"
     assert (report.verdicts["web"], "web" in report.unchecked) == (up, unchecked)
+
+
+@pytest.mark.parametrize(("refused", "questions"), [("", range(2, 8)), ("Subscribe", [20]), ("AddMatch", [20])])
+def test_a_running_unit_is_asked_again_after_a_signal(tmp_path, monkeypatch, refused, questions):
+    monkeypatch.setenv("DBUS_SYSTEM_BUS_ADDRESS", f"unix:path={tmp_path}/bus")
+    monkeypatch.setattr(units_io, "TRUST_TIME", 600.0)
+    loop, calls, properties = Loop(), [], {"ActiveState": "active", "Id": "real.service"}
+    units = units_io.Units(loop)
+
+    def ask():
+        """Return the state, after all else that the mock has sent before it."""
+        states = []
+        units.ask("alias.service", states.append)
+        units._get("alias.service", "Id", lambda _name: loop.stop())
+        loop.wake("limit", loop.now() + 20, lambda _now: loop.stop())
+        loop.run()
+        return states[0]
+
+    with socket.create_server(f"{tmp_path}/bus", family=socket.AF_UNIX) as listener:
+        threading.Thread(target=serve, args=(listener, properties, calls, refused), daemon=True).start()
+        assert [ask() for _round in range(20)] == ["active"] * 20
+        assert [call[-1] for call in calls].count("ActiveState") in questions
+        rules = [call[-1] for call in calls if call[1] == "AddMatch"]
+        assert [units_io.object_path("real.service") in rule for rule in rules] == [True] * (refused != "Subscribe")
+        properties["ActiveState"] = "failed"
+        change = new_signal(DBusAddress("/unit", interface="org.freedesktop.DBus.Properties"), "PropertiesChanged")
+        calls[0][0].sendall(change.serialise(serial=2))
+        ask()
+        assert ask() == "failed"
+        units._close("")
