@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import math
 import struct
-from socket import AF_INET, AF_INET6, IPPROTO_TCP
+from socket import AF_INET, AF_INET6, IPPROTO_TCP, IPPROTO_UDP
 from typing import NamedTuple
 
 from ..network import checksum
@@ -29,6 +29,7 @@ _NO_COOKIE = b"\xff" * 8
 _QUEUES = struct.Struct("=52x4xI8xI")  # inet_diag_msg: unread bytes, inode
 _INFO = 2  # INET_DIAG_INFO
 _AGES = struct.Struct("=44xI4xII")  # tcp_info, in milliseconds: last data sent, last data received, last ACK received
+_NO_COOKIE = b"\xff" * 8
 _MAPPED = bytes(10) + b"\xff\xff"
 _TCP = struct.Struct("!HHIIBBHHH")
 SYN, RST, ACK = 0x02, 0x04, 0x10
@@ -83,6 +84,15 @@ def encode_listener_dump(family: int, protocol: int, port: int) -> bytes:
     """Return the body of the request that lists the TCP or UDP sockets that wait for clients on a port."""
     state = _LISTEN if protocol == IPPROTO_TCP else _CLOSE
     return _REQUEST.pack(family, protocol, 0, 1 << state, struct.pack("!H", port))
+
+
+def encode_udp_lookup(address: bytes, port: int) -> bytes:
+    """Return the body of the request for the socket that would get a datagram from this host to itself.
+
+    Unlike in a dump, the socket's own end comes second.
+    """
+    identity = _IDENTITY.pack(0, port, address, address, b"")[: -len(_NO_COOKIE)] + _NO_COOKIE
+    return _REQUEST.pack(find_family(address), IPPROTO_UDP, 0, 0, identity)
 
 
 def count_waiting(body: memoryview) -> int:

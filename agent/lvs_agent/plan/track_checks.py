@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
@@ -44,8 +44,8 @@ class NetworkCondition:
     """A health check that must succeed."""
 
     label: str
-    schedule: Schedule
-    check: Check
+    schedule: Schedule = field(hash=False)  # a condition is looked up dozens of times for each result
+    check: Check = field(hash=False)
 
     @property
     def has_query(self) -> bool:

@@ -9,7 +9,9 @@ import struct
 from typing import Any, get_args
 
 from ..checks.transports import DatagramCheck
+from ..link import connections
 from ..link.listeners_io import list_listeners
+from ..system import netlink, netlink_io
 
 _RESET_ON_CLOSE = struct.pack("ii", 1, 0)
 _DATAGRAM_CHECKS = get_args(DatagramCheck)
@@ -24,8 +26,9 @@ def is_open(check: Any) -> bool:
     endpoint = check.endpoint
     try:
         if isinstance(check, _DATAGRAM_CHECKS):
-            addresses = (endpoint.address, "0.0.0.0", "::")
-            return any(one.address in addresses for one in list_listeners(endpoint.port, is_udp=True))
+            body = connections.encode_udp_lookup(socket.inet_pton(endpoint.family, endpoint.address), endpoint.port)
+            lookup = netlink.frame(connections.SOCK_DIAG_BY_FAMILY, netlink.REQUEST, 1, body)
+            return bool(netlink_io.request(netlink_io.SOCK_DIAG, lookup))
         with socket.socket(endpoint.family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as sock:
             # The kernel holds the last acknowledgement back, and the close sends a reset in its place.
             sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 0)

@@ -71,9 +71,9 @@ def test_a_published_port_is_open_while_its_container_listens():
         assert not ports_io.is_open(TcpCheck(MAIL))
 
 
-@pytest.mark.parametrize(("address", "is_open"), [("", True), ("127.0.0.1", True), ("127.0.0.2", False)])
+@pytest.mark.parametrize(("address", "is_open"), [("", True), ("::", True), ("127.0.0.1", True), ("127.0.0.2", False)])
 def test_a_udp_port_is_open_while_it_has_a_socket(address, is_open):
-    with socket.socket(type=socket.SOCK_DGRAM) as server:
+    with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM) as server:
         server.bind((address, 25))
         assert ports_io.is_open(UdpCheck(MAIL)) is is_open
     assert not ports_io.is_open(UdpCheck(MAIL))
