@@ -26,10 +26,10 @@ def reply_from(table: str, vips: Collection[str]) -> tuple[str, ...]:
     firewall and the program see. So the clients of each VIP are noted, and only the replies to them are changed.
     """
     commands = [
-        f"add chain inet {table} note {{ type filter hook input priority 300; }}",
-        f"add rule inet {table} note meta l4proto != udp accept",
-        f"add chain inet {table} reply {{ type route hook output priority -350; }}",
-        f"add rule inet {table} reply meta l4proto != udp accept",
+        f"add chain inet {table} requests {{ type filter hook input priority 300; }}",
+        f"add rule inet {table} requests meta l4proto != udp accept",
+        f"add chain inet {table} replies {{ type route hook output priority -350; }}",
+        f"add rule inet {table} replies meta l4proto != udp accept",
     ]
     for family in _FAMILIES:
         if of_family := _select(family, vips):
@@ -43,19 +43,19 @@ def _reply_in_family(table: str, family: str, vips: Sequence[str], size: int) ->
     every, direct = _format_set(vips), f"{family}_direct"
     # One socket may ask the host's own address and then a VIP without waiting. The first reply is then left alone.
     yield f"add set {table} {direct} {{ {options} timeout {_REPLY_TIMEOUT}; }}"
-    yield f"add rule {table} note {family} daddr != {every} update @{direct} {{ {request} }}"
-    yield f"add rule {table} reply {family} saddr {every} accept"
-    yield f"add rule {table} reply {reply} @{direct} delete @{direct} {{ {reply} }} accept"
+    yield f"add rule {table} requests {family} daddr != {every} update @{direct} {{ {request} }}"
+    yield f"add rule {table} replies {family} saddr {every} accept"
+    yield f"add rule {table} replies {reply} @{direct} delete @{direct} {{ {reply} }} accept"
     for number, vip in enumerate(vips):
         name = f"{family}_{number}"
-        asked = f"add rule {table} note {family} daddr {vip}"
+        asked = f"add rule {table} requests {family} daddr {vip}"
         yield f"add set {table} {name} {{ {options} timeout {_CLIENT_TIMEOUT}; }}"
-        yield f"add rule {table} note {family} daddr != {vip} delete @{name} {{ {request} }}"
+        yield f"add rule {table} requests {family} daddr != {vip} delete @{name} {{ {request} }}"
         yield f"{asked} udp dport != 53 update @{name} {{ {request} }}"
         yield f"{asked} udp dport 53 update @{name} {{ {request} timeout {_DNS_TIMEOUT} }}"
         # The keepalives of a former master would keep the client from connecting to the new one.
-        yield f"add rule {table} reply {reply} @{name} {family} saddr set {vip} fib saddr type != local drop"
-        yield f"add rule {table} reply {family} saddr {vip} udp sport != 53 update @{name} {{ {reply} }}"
+        yield f"add rule {table} replies {reply} @{name} {family} saddr set {vip} fib saddr type != local drop"
+        yield f"add rule {table} replies {family} saddr {vip} udp sport != 53 update @{name} {{ {reply} }}"
 
 
 def send_from(table: str, devices: Mapping[str, Collection[str]], exempt: Collection[str]) -> tuple[str, ...]:

@@ -12,8 +12,13 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import service_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
+from lvs_agent.finishing import rules as finishing
+from lvs_agent.finishing.messages import Flow, Listing
+from lvs_agent.finishing.retention import FloatingIp
+from lvs_agent.link import sources
 from lvs_agent.link.no_accept import NoAcceptFilter
 from lvs_agent.shares.rules import Rules
+from lvs_agent.system.nftables import change_table, replace_table
 
 pytestmark = pytest.mark.netns(limit=60)
 
@@ -38,18 +43,21 @@ def run_unpacked(folder, program, *arguments):
 
 
 @pytest.mark.parametrize(
-    ("rules", "earlier"),
-    [(FILTER, [f"inet {FILTER.table} in"]), (SHARED, [f"netdev {SHARED.table} in", f"arp {SHARED.table} out"])],
+    ("commands", "removal", "earlier"),
+    [
+        (change_table(None, FILTER.plan_table()), change_table(FILTER.plan_table(), None), [f"inet {FILTER.table} in"]),
+        (SHARED.commands(), SHARED.removal(), [f"netdev {SHARED.table} in", f"arp {SHARED.table} out"]),
+    ],
     ids=["no_accept", "active_active"],
 )
-def test_an_old_nft_sets_the_rules_and_removes_the_chains_of_earlier_versions(rules, earlier):
+def test_an_old_nft_sets_the_rules_and_removes_the_chains_of_earlier_versions(commands, removal, earlier):
     assert "v0.9.8" in run_unpacked("nft", "nft", "--version")
     for chain in earlier:
         run("nft", f"add table {chain.rpartition(' ')[0]}; add chain {chain}")
-    run_unpacked("nft", "nft", rules.commands())
+    run_unpacked("nft", "nft", commands)
     ruleset = run("nft", "list ruleset")
     assert ("10.0.0.100" in ruleset, "chain in {" in ruleset, "chain out {" in ruleset) == (True, False, False)
-    run_unpacked("nft", "nft", rules.removal())
+    run_unpacked("nft", "nft", removal)
     assert run("nft", "list ruleset") == ""
 
 
@@ -61,6 +69,26 @@ def test_an_old_nft_sets_the_rules_of_snat_and_ports(address):
         run_unpacked("nft", "nft", next(iter(table.desired.values())))
     listing = run_unpacked("nft", "nft", "list ruleset")
     assert (listing.count("masquerade"), listing.count("digest_")) == (3, 2)
+
+
+@pytest.mark.parametrize("address", ["10.0.0.100", "fd00::100"])
+def test_an_old_nft_sets_the_rules_of_a_floating_ip(address):
+    run("nft", "flush ruleset")
+    vip = ip_address(address).packed
+    listing = Listing(vip, vip, 60, (Flow(vip, 4000, 80), Flow(vip, 4001, 80)))
+    for commands in (
+        replace_table("inet", "replies", sources.reply_from("replies", [address])),
+        replace_table(
+            "inet", "outgoing", sources.send_from("outgoing", {address: ["eth0"]}, ["10.1.0.0/16", "fd00::2"])
+        ),
+        finishing.pass_packets(address, [listing], {vip: FloatingIp(vip, "", "lo", "lo", 60)}),
+        finishing.withhold_resets([vip]),
+        change_table(None, finishing.NAT_TABLE),
+    ):
+        run_unpacked("nft", "nft", commands)
+    saved = run_unpacked("nft", "nft", "list ruleset")
+    assert (saved.count(" fwd "), saved.count(" snat ")) == (2, 1)
+    run_unpacked("nft", "nft", f"flush ruleset\n{saved}\nflush ruleset")
 
 
 def test_bird_3_accepts_the_file(tmp_path):
