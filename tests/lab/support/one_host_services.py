@@ -44,6 +44,7 @@ CONFIGURE = """set -e; ldconfig; groupadd -r postdrop; useradd -rU postfix; user
 cp /usr/share/postfix/master.cf.dist /etc/postfix/master.cf; touch /etc/postfix/dynamicmaps.cf
 install -d -o postfix /var/lib/postfix; chgrp postdrop /usr/sbin/postqueue /usr/sbin/postdrop
 chmod g+s /usr/sbin/postqueue /usr/sbin/postdrop; postfix check
+echo 'Defaults !mailerpath' >/etc/sudoers.d/no-mail  # or sudo mails each of its warnings
 echo tun >/etc/modules-load.d/tun.conf; modprobe tun; systemd-tmpfiles --create openvpn.conf
 systemctl daemon-reload; systemctl enable beat
 """
