@@ -214,7 +214,7 @@ def test_notify_master_runs_when_the_address_is_there():
     with start_pair(RUN, 'notify_master "/bin/true master"') as (cluster, d1, d2):
         d1.unit_faults.add("slow")
         d1.send_request("standby", seconds=600)
-        cluster.run(15)
+        cluster.run(SLOW_STOP_TIME + 8)
         assert [time for time, _argv in d2.scripts_run] == [cluster.list_arrivals()[-1].time]
 
 

@@ -12,7 +12,7 @@ import sys
 from functools import partial
 from typing import TYPE_CHECKING, Callable
 
-from ansible_collections.lvs.cluster.plugins.module_utils.engine import floating_units_io, service_options
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import service_options
 
 from ..control import agents
 from ..ipc import handover_file
@@ -139,16 +139,10 @@ def _refuse_other_agents(file: str) -> None:
 
 def _release_vrrp(document: model.Document, path: str) -> None:
     """Stop its units, remove its addresses, routes and rules, and restore the sysctls. path: the handover file."""
-    from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import floating_units  # noqa: PLC0415 - see main
-
     from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see main
     from ..vrrp_process import sysctls  # noqa: PLC0415 - see main
 
-    if failure := floating_units_io.stop_units(
-        floating_units.list_units(document), floating_units_io.find_permits(path)
-    ):
-        print(f"lvs-agent: {failure}", file=sys.stderr)
-    vrrp_child.release(document)
+    vrrp_child.release(document, path)
     sysctls.restore(handover_file.last_report("vrrp", path))
 
 

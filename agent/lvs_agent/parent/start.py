@@ -15,7 +15,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, floating_units
 
 from .. import __version__
 from ..checker_process import notices as checker_notices
@@ -218,7 +218,7 @@ def _callbacks(daemon_options: Options, planner: _Planner) -> Callbacks:
 
     return Callbacks(
         kinds=children.kinds(daemon_options, lambda: planner.last),
-        sweep=_release,
+        sweep=functools.partial(_release, daemon_options.socket_path),
         watch_successors=_watch_successors,
         places=_list_places,
         services=services,
@@ -280,11 +280,11 @@ def _exec_again(home: str, words: list[bytes]) -> int:
         return FAILED
 
 
-def _release(document: model.Document, but: model.Document | None, states: Mapping[str, str]) -> None:
+def _release(socket_path: str, document: model.Document, but: model.Document | None, states: Mapping[str, str]) -> None:
     from ..vrrp_process import child as vrrp_child  # noqa: PLC0415 - see children.py
     from ..vrrp_process import sysctls  # noqa: PLC0415 - see children.py
 
-    vrrp_child.release(document, but)
+    vrrp_child.release(document, socket_path, but)
     if but is None:
         sysctls.restore(states)
 
@@ -386,4 +386,5 @@ def _parent_settings(document: model.Document) -> life.ParentSettings:
         runnable.without_unrunnable_scripts(alone, log.warning), checker_notices.default_user(document)
     )
     advert_int = min((each.advert_int or 1.0 for each in document.vrrp_instances), default=1.0)
-    return replace(settings, advert_int=advert_int, tables=life.list_tables(document))
+    stop_timeout = settings.stop_timeout + life.UNIT_STOP_TIMEOUT * len(floating_units.list_units(document))
+    return replace(settings, advert_int=advert_int, stop_timeout=stop_timeout, tables=life.list_tables(document))

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, floating_units
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..paths import RUN
 from ..peers.takeover import MAX_HANDOVER_DURATION
@@ -70,7 +70,6 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
     if marker == "":
         marker = f"{RUN}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
     handover = MAX_HANDOVER_DURATION if glob.peer_key else 0.0
-    units = UNIT_STOP_TIMEOUT * len(floating_units.list_units(document))
     return ParentSettings(
         startup=owned(glob.startup_script),
         startup_limit=float(glob.startup_script_timeout or 10),
@@ -80,7 +79,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
         timetable=glob.reload_time_file or "",
         repeat=bool(glob.reload_repeat),
         report=glob.reload_check_config or "",
-        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob) + handover + units,
+        stop_timeout=float(document.child_wait_time or STOP_TIMEOUT) + _announce_delay(glob) + handover,
         pid_name=instance if own_folder else None,
         name=glob.process_name or "lvs-agent",
         ipvs_optional=bool(glob.ipvs_optional),

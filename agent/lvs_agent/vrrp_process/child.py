@@ -18,7 +18,9 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import floating_units
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.floating_units_io import find_permits, stop_units
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
 
 from ..ipc import handover_file, messages
@@ -189,11 +191,16 @@ def _list_file_problems(document: model.Document) -> list[Finding]:
     return [*left_out, *file_rules.check_accept_mode(document)]
 
 
-def release(document: model.Document, but: model.Document | None = None) -> None:
+def release(document: model.Document, path: str, but: model.Document | None = None) -> None:
     """Remove a document's addresses, routes and rules from this host, except those that `but` has too.
 
-    Only for a document whose virtual routers no longer run.
+    Only for a document whose virtual routers no longer run. Its units stop first. path: the agent's control socket, or
+    its handover file.
     """
+    kept = floating_units.list_units(but) if but is not None else ()
+    units = [unit for unit in floating_units.list_units(document) if unit not in kept]
+    if units and (failure := stop_units(units, find_permits(path))):
+        log.error("%s", failure)
     stays = _objects_of(plan_vrrp.plan(but)) if but is not None else {}
     plan = plan_vrrp.plan(document)
     gone = [thing for thing in _objects_of(plan) if thing not in stays]

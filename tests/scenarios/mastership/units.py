@@ -5,8 +5,8 @@
 from ..directors.director import Director
 from ..directors.files import VIP
 
-START_TIME, STOP_TIME, SLOW_STOP_TIME, LIFETIME = 0.5, 0.3, 7.0, 5.0
-"""Seconds. A slow stop outlasts the time after which a silent master is replaced."""
+START_TIME, STOP_TIME, SLOW_STOP_TIME, LIFETIME = 0.5, 0.3, 20.0, 5.0
+"""Seconds. A slow stop outlasts the times after which a silent master is replaced, and a stopping child is killed."""
 
 
 class UnitHost(Director):
