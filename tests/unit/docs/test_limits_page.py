@@ -19,6 +19,7 @@ from lvs_agent.checks.protocols import dialogue, grpc, http, ldap, match, pgsql,
 from lvs_agent.config import prepared_table
 from lvs_agent.control import client, logs, recent, unix
 from lvs_agent.finishing import messages as finishing
+from lvs_agent.link import sources
 from lvs_agent.monitoring import http_io, routes_io
 from lvs_agent.monitoring.page import markup, services, view
 from lvs_agent.notify import mail, output, scripts
@@ -37,6 +38,7 @@ ROWS = {cells[1].strip(): cells[2] for cells in (line.split("|") for line in PAG
         ("lines produced by variables and sequences", [expand._MAX_LINES]),
         ("a line", [tree.MAX_LINE_LENGTH]),
         ("connections of a floating IP that its former master finishes", [finishing.MAX_LISTED]),
+        ("UDP clients of all floating IPs that `reply_from_vip` remembers", [sources.MAX_CLIENTS]),
         ("nested blocks", [tree._MAX_DEPTH]),
         ("reported mistakes", [positions._MAX_FINDINGS]),
         ("the IPVS table that is kept for the next start", [prepared_table.MAX_FILE_SIZE >> 20]),
