@@ -6,5 +6,5 @@ bugfixes:
   - A client behind a smaller MTU no longer hangs after a move. The new master passes the router's ICMP errors on.
   - >-
     A restart of systemd-networkd no longer resets the connections that a former master finishes, and neither does a restart of the agent
-    whose checks are slow to give their first result.
+    on a busy machine.
   - No packet can circle between two hosts that both finish connections, also on kernels whose ``fwd`` does not lower the TTL.

@@ -60,6 +60,8 @@ _LISTED_PER_SECOND = 2000
 class _FormerVip:
     floating: FloatingIp
     departure: Departure
+    is_inherited: bool = False
+    """An earlier process has listed its connections."""
     count: int | None = None
     next_hop: bytes = b""
     """The last one that was found. A restart of systemd-networkd takes the host's address away for a moment."""
@@ -80,7 +82,8 @@ class _Retention(NamedTuple):
 def _parse_record(value: Any) -> _FormerVip:
     address, instance, interface, timeout, left_at, deadline, began_at = value
     floating = FloatingIp(bytes.fromhex(address), str(instance), str(interface), str(interface), float(timeout))
-    return _FormerVip(floating, Departure(float(left_at), float(deadline), began_at and float(began_at)))
+    departure = Departure(float(left_at), float(deadline), began_at and float(began_at))
+    return _FormerVip(floating, departure, is_inherited=began_at is not None)
 
 
 class Finisher:
@@ -114,6 +117,11 @@ class Finisher:
     def is_busy(self) -> bool:
         """Whether it has connections to finish, or is still resetting some."""
         return any(vip.departure.began_at is not None for vip in self._vips.values()) or self.is_resetting
+
+    @property
+    def has_listings(self) -> bool:
+        """Whether `listings` may replace what the others have. After a restart it is empty until the first survey."""
+        return not any(vip.is_inherited and address not in self.listings for address, vip in self._vips.items())
 
     @property
     def is_resetting(self) -> bool:

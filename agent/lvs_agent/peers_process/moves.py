@@ -70,8 +70,9 @@ class Moves:
         """The VIPs whose clients an operator wants to move now."""
         self._claims: dict[str, tuple[finishing.Claims, float]] = {}
         self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
-        self._sent: dict[str, tuple[Stream, int, finishing.Claims]] = {}
+        self._sent: dict[str, tuple[Stream, int | None, finishing.Claims]] = {}
         """By linked host: the connection, the version of the listings, and the claims that it has got."""
+        self._refused_at: dict[str, float] = {}
         self._interval = CLAIM_INTERVAL
         self._started_at, self._audited_at = loop.now(), -math.inf
 
@@ -187,11 +188,16 @@ class Moves:
         return not any(stream.backlog for stream, _version, _claims in self._sent.values())
 
     def _is_alive(self, peer: str) -> bool:
-        """A host whose agent has stopped still finishes its connections, and its kernel refuses the link."""
+        """A host whose agent has stopped still finishes its connections, and its kernel refuses the link.
+
+        When that agent starts again, the refusals end some time before its first message comes.
+        """
         known = self._cluster.peers.get(peer)
         if known is None:
             return False
-        return self._loop.now() < max(known.heard_at, self._started_at) + HOST_TIMEOUT or self._streams.is_refused(peer)
+        if self._streams.is_refused(peer):
+            self._refused_at[peer] = self._loop.now()
+        return self._loop.now() < max(known.heard_at, self._refused_at.get(peer, self._started_at)) + HOST_TIMEOUT
 
     def _turn(self, now: float) -> None:
         self._update(repeats=bool(self._floating))
@@ -209,7 +215,7 @@ class Moves:
             return
         own, version, before = (
             finishing.Claims(self._list_claimed(), not self._passer.obstacle),
-            self._finisher.version,
+            self._finisher.version if self._finisher.has_listings else None,
             self._sent,
         )
         self._sent = {}
@@ -218,7 +224,7 @@ class Moves:
             if stream is None or not stream.proved:
                 continue
             self._sent[peer] = (stream, version, own)
-            if before.get(peer, ())[:2] != (stream, version):
+            if version is not None and before.get(peer, ())[:2] != (stream, version):
                 stream.send(*map(wire.encode, finishing.split(self._finisher.listings.values())))
             if before.get(peer) != self._sent[peer] or (repeats and own.addresses):
                 stream.send(wire.encode(own))

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import socket
 
 import pytest
@@ -127,6 +128,23 @@ def test_connections_outlast_a_restart_whose_check_is_slow_to_begin(site, tmp_pa
     for client in clients:
         client.close()
     (tmp_path / "slow").unlink()
+
+
+def test_the_new_master_goes_on_passing_while_a_restarted_agent_is_slow_to_list(site):
+    d1, d2 = site.start(counted=("ip",))
+    clients = site.connect_both()
+    d1.stop(d1.program, limit=20)
+    becomes(lambda: read_moves(d2)["passing"], {"10.0.0.1": 2})
+    (d1.folder / "runs").unlink()
+    os.mkfifo(d1.folder / "runs")  # ip waits for a reader
+    site.serve(d1)
+    site.await_link()
+    assert wait(lambda: not read_moves(d2)["passing"], 1 / SLOWER) is None
+    site.callback(os.close, os.open(d1.folder / "runs", os.O_RDWR))
+    assert [ask(client) for client in clients] == ["1", "1"]
+    for client in clients:
+        client.close()
+    await_clean(d1, d2)
 
 
 @pytest.mark.parametrize(("vip", "network"), [(VIP, "10.0.0."), (VIP6, "fd00::")])
