@@ -6,12 +6,16 @@ import dataclasses
 
 import pytest
 
+from lvs_agent.checks.outcome import Outcome
 from lvs_agent.cli import status_text
+from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import wire
 
 from . import linked_site as faults
+from . import test_best_host as floating
 from .directors import files
 from .directors.files import R1, R2, R3
+from .directors.servers import RESPONSE_TIME
 from .linked_site import BOUND, TRACK, lose, read_instance, start
 
 APP = files.script("app", files.own("yield_on_failure"))
@@ -129,3 +133,28 @@ def test_a_dead_server_that_stays_is_not_called_up(line, reason):
         screen = read_screen(site.directors[0])
         assert "2 of 2 servers get clients, 2 of them down" in screen
         assert " ".join(screen.split()).count(f"TCP_CHECK Connection refused; {reason}") == 2
+
+
+def respond_with(director, kind, text, status=0):
+    director.run_check = lambda _check: (RESPONSE_TIME, Outcome(False, text, kind=kind, status=status))
+
+
+def test_the_partner_follows_the_result_of_a_check_that_stays_down():
+    with floating.start() as (site, master, backup):
+        for text in ("gives 503", "gives 404"):
+            respond_with(backup, FailureKind.BAD_RESPONSE, f"/health?token=hunter2: {text}")
+            site.run(4 * BOUND)
+            assert f"/health: {text}" in read_directors(master)[1]
+
+
+def test_a_healthy_replica_is_no_problem_but_a_dead_one_is():
+    with floating.start(floating.ROLE, application=floating.ERRORS) as (site, primary, replica):
+        primary.application = floating.PASSES
+        for _round in range(2):
+            respond_with(replica, FailureKind.BAD_RESPONSE, "a replica", 503)
+            site.run(4 * BOUND)
+            assert read_directors(primary)[1] == "192.0.2.2 FAULT (standby) takes over when its database is promoted"
+            assert "no-backup" not in primary.list_problems()
+            respond_with(replica, FailureKind.REFUSED, "refused")
+            site.run(BOUND)
+            assert "no-backup" in primary.list_problems()

@@ -130,7 +130,7 @@ def run(
             messages.Request: lambda message: standby.ask(message.number, *message.words),
             messages.StandbyPrepared: standby.on_prepared,
             messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
-            messages.TrackedChecks: routers.tracking.on_checks,
+            messages.TrackedChecks: routers.on_checks,
         },
         first={
             messages.Impaired,

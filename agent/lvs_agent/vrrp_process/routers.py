@@ -730,6 +730,11 @@ class Routers:
         states = {name: router.machine.state.value for name, router in self.routers.items()}
         self.send_to_parent(messages.States({**states, **self.sysctls.report}))
 
+    def on_checks(self, message: messages.TrackedChecks) -> None:
+        """Take the tracker's report. The standings quote a check, whose result may change while its verdict stays."""
+        self.tracking.on_checks(message)
+        self._report_standings_soon()
+
     def _report_standings_soon(self) -> None:
         if self.plan.process.peer_wait:
             self.loop.wake("standings", self.loop.now(), self._report_standings)
