@@ -140,7 +140,7 @@ def test_a_server_fails_under_traffic(lab) -> None:
     lab.real.batch(f"addr add {SERVERS[1]}/24 dev eth0")
     browser.await_texts("#services", "DR wrr", "3 of 3 servers get clients", "2 transitions", "last failure")
     lab.real.stop(lab.webs[SERVERS[2]], signal.SIGKILL)
-    browser.await_texts("#verdict", "Needs attention", "r2 is down", "2 of 3 servers get clients")
+    browser.await_texts("#verdict", "Needs attention", "r3 is down", "2 of 3 servers get clients")
     browser.await_texts(".servers tr:first-child", "down for", "r3", SERVERS[2], "refused")
     browser.await_texts("#events", f"www/r3: [{SERVERS[2]}]:tcp:80 of [{VIP}]:tcp:80 is down")
     photograph(browser, "failing")
@@ -151,9 +151,9 @@ def test_a_server_fails_under_traffic(lab) -> None:
 
 def test_the_keyboard_filters_and_keeps_its_place(lab) -> None:
     browser = lab.browser
-    for focused in ("pause", "filter"):
+    for focused in ("pause", "r3 is down", "d2", "filter"):
         browser.press("Tab", 9)
-        assert browser.evaluate("document.activeElement.id") == focused
+        assert focused in browser.evaluate("document.activeElement.id || document.activeElement.textContent")
     browser.call("Input.insertText", text="refused")
     becomes(lambda: browser.read(".servers td.name"), f"r3 [{SERVERS[2]}]:tcp:80", 20)
     browser.press("Tab", 9)
