@@ -5,7 +5,7 @@
 The test keeps the page as OUT/status-page.html. These commands renew the manual's picture from it:
 
     tests/lab/uml/uml-run -o /tmp/page -- $PWD/.venv/bin/python -m pytest -q tests/lab/monitoring/test_page_picture.py
-    unshare -n chromium --headless --no-sandbox --hide-scrollbars --window-size=1200,690 \\
+    unshare -n chromium --headless --no-sandbox --hide-scrollbars --window-size=1200,736 \\
         --screenshot=docs/_static/status-page.png /tmp/page/status-page.html
 """
 
