@@ -21,7 +21,7 @@ pytestmark = pytest.mark.hosts
 DESCRIPTION = {
     "vip": f"{VIP}/24",
     "interface": "eth0",
-    "track": {"unit": "web", "port": 80, "path": "/health"},
+    "track": {"unit": "web", "port": 80, "path": "/health", "fail_open": True},
     "global_defs": {"metrics": "0.0.0.0"},
 }
 
