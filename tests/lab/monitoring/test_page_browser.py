@@ -240,9 +240,9 @@ def test_history_and_drains_survive_a_rename_a_restart_and_a_dead_checker(lab) -
     assert f"web2: {SERVERS[1]}: serves again" in director.log()
 
 
-def write_more_services(director: PageDirector, path: str = "/health") -> None:
+def write_more_services(director: PageDirector, expected: int = 200) -> None:
     """`shop` fails open. `download` has web1 to web12, without checks."""
-    check = f"HTTP_GET {{\nurl {{\npath {path}\n}}\nconnect_timeout 10\n}}"
+    check = f"HTTP_GET {{\nurl {{\npath /health\nstatus_code {expected}\n}}\nconnect_timeout 10\n}}"
     checked = "".join(f"real_server {each} 80 {{\nsnmp_name s{each[-1]}\n{check}\n}}\n" for each in SERVERS[:2])
     many = "".join(f"real_server 10.1.0.{number} 80 {{\nsnmp_name web{number}\n}}\n" for number in range(1, 13))
     settings = "protocol TCP\nlvs_sched wrr\nlvs_method DR\ndelay_loop 2\ndelay_before_retry 1"
@@ -272,9 +272,12 @@ def test_a_drained_server_does_not_count(lab) -> None:
 
 def test_the_focus_stays_when_another_service_fails_open(lab) -> None:
     browser = lab.browser
+    write_more_services(lab.d1)
+    browser.call("Page.navigate", url=f"http://{D1}:9650/")
+    browser.await_texts("article:first-of-type", "download")
     browser.evaluate("document.querySelector('article h3 a').focus()")
     assert browser.evaluate("document.activeElement.textContent").startswith("download")
-    write_more_services(lab.d1, "/none")
+    write_more_services(lab.d1, expected=204)
     browser.await_texts("article:first-of-type", "shop", "2 of 2 servers get clients, 2 of them down", "down, kept")
     assert browser.evaluate("document.activeElement.textContent").startswith("download")
     browser.await_texts("#events", "is down, and kept in service")
@@ -284,7 +287,7 @@ def test_the_focus_stays_when_another_service_fails_open(lab) -> None:
 def test_on_a_phone_a_problem_has_its_cause_and_leads_to_its_row(lab) -> None:
     browser = lab.browser
     browser.call("Page.navigate", url=f"http://{D1}:9650/?q=web1")
-    browser.await_texts("#verdict a", "shop", "/none: HTTP status code 404, expected 200-299")
+    browser.await_texts("#verdict a", "shop", "/health: HTTP status code 200, expected 204")
     browser.resize(400, 700)
     browser.evaluate("[...document.querySelectorAll('#verdict a')].find(a => a.text.includes('shop')).click()")
     browser.await_texts(":target h3", "shop")
@@ -299,7 +302,7 @@ def test_a_last_failure_outlasts_a_reload(lab) -> None:
     lab.d1.run(*lab.d1.agent("reload"))
     becomes(lambda: fetch_status(D1)["config"]["reloads"]["accepted"], reloads + 1, 20)
     lab.browser.call("Page.navigate", url=f"http://{D1}:9650/?q=s1")
-    lab.browser.await_texts(".servers td.text", "ago: HTTP_GET /none: HTTP status code 404")
+    lab.browser.await_texts(".servers td.text", "ago: HTTP_GET /health: HTTP status code 200, expected 204")
     write_file(lab.d1, D2, 200)
     lab.d1.run(*lab.d1.agent("reload"))
 
