@@ -9,7 +9,7 @@ from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import moves
 
 from .directors.servers import RESPONSE_TIME
-from .test_best_host import ERRORS, HEALTH, WHOLE_OFFER, Host, start
+from .test_best_host import ERRORS, HEALTH, PASSES, WHOLE_OFFER, Host, start
 
 NAMED = "{path: /health, probe: {path: /shop}}"
 HANGS = 0
@@ -96,6 +96,16 @@ def test_a_new_tracker_knows_that_the_page_has_passed(seconds):
         backup.kill("tracker")
         site.run(30)
         assert site.list_masters() == []
+
+
+def test_a_host_that_recovers_together_with_its_health_page_soon_gets_the_vip():
+    with start() as (site, master, backup):
+        master.page_status = backup.page_status = 503
+        site.change(ERRORS, master, backup)
+        site.run(20)
+        backup.page_status = 200
+        site.change(PASSES, backup)
+        assert site.await_holder(backup) < 19
 
 
 def test_a_check_of_a_role_keeps_the_vip_and_the_probe_reports_its_site():

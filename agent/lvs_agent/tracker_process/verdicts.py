@@ -13,7 +13,7 @@ from ..memory import match_predecessors
 from ..plan.track_checks import ClientCondition
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
-from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
+from ..vrrp.fitness import Attempt, Fitness, Grade, Patience, begin_grade, grade_attempt
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
@@ -106,7 +106,7 @@ class Verdicts:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
-        grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
+        grade = grade_attempt(before.grade, attempt, self._find_patience(name, condition), now, is_up=score.up)
         if isinstance(condition, ClientCondition) and attempt is Attempt.FAILED and 2 * score.score >= score.fall:
             grade = before.grade  # an occasional error of a page must not keep a backup from replacing a hung master
         self._results[name, condition] = Result(
@@ -126,6 +126,14 @@ class Verdicts:
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
+
+    def _find_patience(self, name: str, condition: Condition) -> Patience:
+        """A fault that another condition shows too is no sporadic error of a page, so its end needs no longer wait."""
+        plan = self._plans[name]
+        others = (self._results[name, each].grade.fitness for each in plan.conditions if each != condition)
+        if isinstance(condition, ClientCondition) and max(others, default=Fitness.FIT) is Fitness.FIT:
+            return plan.find_patience(condition)
+        return plan.patience
 
     def record_silence(self, name: str, condition: Condition, text: str, now: float) -> None:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
