@@ -62,6 +62,7 @@ def test_the_new_master_waits_for_a_slow_stop_and_no_longer(linked, move):
             (d1 if move == "standby" else d2).send_request(move, seconds=600)
         cluster.run(SLOW_STOP_TIME - 1)
         assert (cluster.list_holders(), read_state(d2), d2.list_problems()[0]) == ([d1], "waiting", "unit-pending")
+        assert "two-masters" not in d2.list_problems()
         cluster.run_until(lambda: not d1.units)
         assert cluster.run_until(lambda: d2.units) < 0.1
         assert cluster.list_holders() == [d2]

@@ -22,7 +22,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames,
 from ..problem import Finding, make_finding
 from ..vrrp.batching import next_wake
 from ..vrrp.packet import vrid_of
-from ..vrrp.router import State
 from .interface import text
 from .rival_probe import Probe, encode_probe, select_vip
 
@@ -229,7 +228,8 @@ class SplitBrain:
 
 
 def _is_master(router: VirtualRouter) -> bool:
-    return router.machine.state is State.MASTER and router.machine.farewells is None
+    """One that waits for the old master to stop its units expects that host to have the VIP."""
+    return router.is_holder and router.machine.farewells is None
 
 
 def _add_proxy(watch: _Watch, mac: bytes) -> None:
