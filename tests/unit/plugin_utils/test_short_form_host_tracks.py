@@ -138,11 +138,21 @@ def test_dev_gets_the_address_and_gives_its_prefix(vip, interface, line):
     [
         (PAIR, ["/bin/all"], []),
         ("vip: 192.0.2.80", [], ["/bin/all"]),
-        ("vip: [192.0.2.80, {address: 192.0.2.81, notify: /bin/own}]", [], ["/bin/all", "/bin/own"]),
+        ("vip: [192.0.2.80, {address: 192.0.2.81, notify_master: /bin/own}]", [], ["/bin/all", "/bin/own"]),
         ("vip: [192.0.2.80, {address: 192.0.2.81, directors: [d2, d1]}]", [], ["/bin/all", "/bin/all"]),
     ],
 )
 def test_vips_that_move_together_notify_once(engine, vips, of_groups, of_instances):
-    document = read_document(f"{vips}, notify: /bin/all", engine)
-    assert [block.notify.argv[0] for block in document.vrrp_sync_groups if block.notify] == of_groups
-    assert [block.notify.argv[0] for block in document.vrrp_instances if block.notify] == of_instances
+    document = read_document(f"{vips}, notify_master: /bin/all", engine)
+    assert [block.notify_master.argv[0] for block in document.vrrp_sync_groups if block.notify_master] == of_groups
+    assert [block.notify_master.argv[0] for block in document.vrrp_instances if block.notify_master] == of_instances
+
+
+@both_engines
+@pytest.mark.parametrize(
+    ("text", "runs"), [(f"{PAIR}, notify: /bin/x", 2), ("vip: [{address: 192.0.2.80, notify: /bin/x}, 192.0.2.81]", 1)]
+)
+def test_the_script_that_gets_arguments_is_told_of_each_of_its_instances(engine, text, runs):
+    document = read_document(text, engine)
+    assert [block.notify for block in document.vrrp_sync_groups] == [None]
+    assert sum(block.notify is not None for block in document.vrrp_instances) == runs

@@ -44,7 +44,8 @@ _TRACKERS = ("track_", "vrrp_script", "vrrp_track_", "bfd_instance")
 _TRACKED_LISTS = ("track_check", "track_script")
 _OTHER_CHECKS = (*_TRACKED_LISTS, "track_process", "track_file")
 """Nothing says whether these ask for a role."""
-_NOTIFY_KEYS = ("notify", "notify_master", "notify_backup", "notify_fault", "notify_stop")
+_NOTIFY_KEYS = ("notify_master", "notify_backup", "notify_fault", "notify_stop")
+"""They get no arguments. `notify` is told the instance, and may act on each VIP."""
 _GROUP = "VIPS"
 _FAST_ADVERTS, _USUAL_ADVERTS = 0.2, 1
 """Seconds. Fast adverts cause needless failovers, which are harmless only while the agents hand connections over."""
