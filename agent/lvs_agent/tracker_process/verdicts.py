@@ -105,6 +105,8 @@ class Verdicts:
         if before is None:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
+        if isinstance(condition, ClientCondition) and not success and self.verdicts.get(name) is False:
+            score = before.score  # the fault is known, and a slow request must not prolong it
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
         grade = grade_attempt(before.grade, attempt, self._find_patience(name, condition), now, is_up=score.up)
         if isinstance(condition, ClientCondition) and attempt is Attempt.FAILED and 2 * score.score >= score.fall:
