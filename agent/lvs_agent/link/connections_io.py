@@ -12,7 +12,7 @@ import errno
 import logging
 import socket
 import time
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
@@ -91,7 +91,7 @@ def _end_outgoing(addresses: frozenset[bytes], *, keeps_tcp: bool) -> str:
     Their responses go to the new master. A UDP flow with fixed ports, as of NTP, would otherwise never recover.
     """
     try:
-        flows, present = list_translations(), _list_addresses()
+        flows, present = list_translations(addresses, only_open=False), _list_addresses()
         gone = addresses - present
         flows = [flow for flow in flows if flow.reply.destination in gone and flow.original.source in present]
         flows = [flow for flow in flows if not (flow.is_tcp and keeps_tcp)]
@@ -104,14 +104,22 @@ def _end_outgoing(addresses: frozenset[bytes], *, keeps_tcp: bool) -> str:
     return ""
 
 
-def list_translations() -> list[conntrack.Translation]:
-    """Return the flows with NAT. A host that tracks no connections loads no module for this. Raises OSError."""
+def list_translations(vips: Collection[bytes], *, only_open: bool) -> list[conntrack.Translation]:
+    """Return the flows with NAT in the families of these VIPs. only_open: just open TCP connections. Raises OSError.
+
+    A host that tracks no connections loads no module for this.
+    """
     if not _read_conntrack_setting("count"):
         return []
-    dump = netlink.frame(conntrack.GET, netlink.REQUEST | netlink.DUMP, 1, bytes(4))
+    flags = netlink.REQUEST | netlink.DUMP
     with netlink_io.open_socket(netlink_io.NETFILTER) as channel:
-        parsed = (conntrack.parse_translation(reply.body) for reply in netlink_io.exchange(channel, dump))
-        return [flow for flow in parsed if flow is not None]
+        parsed = (
+            conntrack.parse_translation(reply.body, only_open=only_open)
+            for family in set(map(wire.find_family, vips))
+            for body in conntrack.encode_dumps(family, only_tcp=only_open)
+            for reply in netlink_io.exchange(channel, netlink.frame(conntrack.GET, flags, 1, body))
+        )
+        return list({flow.request: flow for flow in parsed if flow is not None}.values())  # one may have both kinds
 
 
 def forget_translations(requests: Sequence[bytes]) -> None:

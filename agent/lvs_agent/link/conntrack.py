@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import sys
+from collections.abc import Iterator, Mapping
 from socket import IPPROTO_TCP
 from typing import NamedTuple
 
@@ -12,6 +13,8 @@ from ..system import netlink
 
 GET, DELETE = 1 << 8 | 1, 1 << 8 | 2
 _ORIGINAL, _REPLY, _STATUS, _PROTOCOL_INFO, _TIMEOUT, _ID, _ZONE = 1, 2, 3, 4, 7, 12, 18  # CTA_*
+_FILTER, _STATUS_MASK = 25, 26
+_BY_PROTOCOL = (1 << 3).to_bytes(4, sys.byteorder)  # CTA_FILTER_F_CTA_PROTO_NUM
 _SEEN_REPLY, _SOURCE_NAT, _DESTINATION_NAT = 1 << 1, 1 << 4, 1 << 5  # IPS_*
 OPEN_STATES = {2: "syn_recv", 3: "established", 4: "fin_wait", 5: "close_wait", 6: "last_ack"}
 """The states in which a TCP connection still needs its packets, as the sysctls of their timeouts name them."""
@@ -41,16 +44,30 @@ class Translation(NamedTuple):
     """The body of the request that deletes it."""
 
 
-def parse_translation(body: memoryview) -> Translation | None:
-    """Read an entry of a dump; None if it has no NAT."""
+def encode_dumps(family: int, *, only_tcp: bool) -> Iterator[bytes]:
+    """Yield the bodies of the requests that together list the flows with NAT.
+
+    A busy firewall has so many others that reading them would stall a move for seconds. Linux leaves out other
+    protocols since 5.8, and flows without NAT since 5.15.
+    """
+    tcp = netlink.nested(_ORIGINAL, netlink.nested(2, netlink.attribute(1, bytes([IPPROTO_TCP]))))
+    protocol = tcp + netlink.nested(_FILTER, netlink.attribute(1, _BY_PROTOCOL)) if only_tcp else b""
+    for nat in (_DESTINATION_NAT, _SOURCE_NAT):
+        status = (netlink.attribute(kind, nat.to_bytes(4, "big")) for kind in (_STATUS, _STATUS_MASK))
+        yield b"".join((bytes([family, 0, 0, 0]), protocol, *status))
+
+
+def parse_translation(body: memoryview, *, only_open: bool) -> Translation | None:
+    """Read an entry of a dump; None if it has no NAT. only_open: also if it is no open TCP connection."""
     found = netlink.attributes(body[4:])
     status = _read_number(found, _STATUS)
     if not status & (_SOURCE_NAT | _DESTINATION_NAT):
         return None
+    tcp = netlink.attributes(found[_PROTOCOL_INFO]).get(1) if _PROTOCOL_INFO in found else None
+    state = OPEN_STATES.get(_read_number(netlink.attributes(tcp), 1), "") if tcp and status & _SEEN_REPLY else ""
+    if only_open and not state:
+        return None
     (protocol, original), (_protocol, reply) = _parse_tuple(found[_ORIGINAL]), _parse_tuple(found[_REPLY])
-    state = ""
-    if protocol == IPPROTO_TCP and status & _SEEN_REPLY and _PROTOCOL_INFO in found:
-        state = OPEN_STATES.get(_read_number(netlink.attributes(netlink.attributes(found[_PROTOCOL_INFO])[1]), 1), "")
     identity = (netlink.attribute(kind, bytes(found[kind])) for kind in (_ID, _ZONE) if kind in found)
     request = b"".join((bytes(body[:4]), netlink.nested(_ORIGINAL, bytes(found[_ORIGINAL])), *identity))
     return Translation(protocol == IPPROTO_TCP, original, reply, state, _read_number(found, _TIMEOUT), request)

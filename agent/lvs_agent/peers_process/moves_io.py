@@ -45,7 +45,7 @@ class MovesKernel:
     def survey(self, vips: Collection[bytes], networks: Collection[str]) -> Survey | str:
         """Return the connections of these VIPs, also those behind NAT. networks: the interfaces that have VIPs."""
         try:
-            legs = translated.list_legs(_list_translations(), vips)
+            legs = translated.list_legs(_list_translations(vips), vips)
             sockets = list(connections_io.list_connections({*vips, *(leg.inner.address for leg in legs)}))
             addresses = {ip_address(text).packed: names for text, names in addresses_io.list_addresses().items()}
         except OSError as error:
@@ -117,10 +117,10 @@ class MovesKernel:
         return nftables_io.lacks_rules(nftables_io.INET, rules.QUIET_TABLE, 1)
 
 
-def _list_translations() -> list[Translation]:
+def _list_translations(vips: Collection[bytes]) -> list[Translation]:
     """The connections of the host's own sockets can finish without this list."""
     try:
-        return connections_io.list_translations()
+        return connections_io.list_translations(vips, only_open=True)
     except OSError as error:
         log.warning("connections behind NAT break (module nf_conntrack_netlink): %s", error.strerror)
         return []

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import socket
+from unittest.mock import Mock
 
 import pytest
 from finishing_site import LARGE, PORT, VIP6, Site, ask, await_clean, await_end, count_left, read_moves, stand_by
@@ -13,7 +14,7 @@ from netns import SLOWER, becomes, wait
 from vrrp_segment import VIP, segment
 
 from lvs_agent.finishing import messages, retention, rules
-from lvs_agent.link import connections, connections_io
+from lvs_agent.link import connections, connections_io, conntrack
 
 pytestmark = pytest.mark.netns(limit=400)
 
@@ -50,6 +51,24 @@ def test_connections_behind_nat_finish_and_are_counted(site):
     stand_by(d1, "--now")
     assert [await_end(client, 5) for client in clients[:2]] == ["ConnectionResetError"] * 2
     await_clean(d1, d2)
+
+
+def test_the_other_flows_of_a_busy_firewall_are_not_read(site, monkeypatch):
+    host = site.directors[0]
+    site.listen(host, 1)
+    host.run("nft", f"{NAT}\nadd rule inet nat pre udp dport 53 redirect to :5353")
+    site.connect("10.0.0.1")
+    site.connect("10.0.0.1", port=REDIRECTED)
+    with site.hosts.client, socket.socket(type=socket.SOCK_DGRAM) as client:
+        for port in range(53, 153):
+            client.sendto(b"?", ("10.0.0.1", port))
+    parse = Mock(wraps=conntrack.parse_translation)
+    monkeypatch.setattr(conntrack, "parse_translation", parse)
+    with host:
+        for only_open, ports in ((True, [REDIRECTED]), (False, [53, REDIRECTED])):
+            parse.reset_mock()
+            flows = connections_io.list_translations([socket.inet_aton(VIP)], only_open=only_open)
+            assert (sorted(flow.original.destination_port for flow in flows), parse.call_count) == (ports, len(ports))
 
 
 @pytest.mark.parametrize(
