@@ -4,10 +4,13 @@
 
 import pytest
 
-from lvs_agent.checks.outcome import Outcome
+from lvs_agent.checks.outcome import MISDIRECTED, Outcome
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import moves
+from lvs_agent.tracker_process import child as tracker
 
+from .directors.files import VIP
+from .directors.processes import running
 from .directors.servers import RESPONSE_TIME
 from .test_best_host import ERRORS, HEALTH, PASSES, WHOLE_OFFER, Host, start
 
@@ -25,11 +28,20 @@ def _pages(monkeypatch):
         url = check.urls[0] if hasattr(check, "urls") else None
         if url is None or url.path == "/health":
             return run_check(host, check)
+        others = (other for other in host.cluster.directors if other.addresses["eth0"] == check.endpoint.address)
+        host = next(others, host)
         if host.page_status == HANGS:
             return check.endpoint.timeout, Outcome(False, "timeout", kind=FailureKind.SILENT)
         is_expected = any(low <= host.page_status <= high for low, high in url.status_codes)
-        return RESPONSE_TIME, Outcome(is_expected, f"status {host.page_status}")
+        if host.page_status == MISDIRECTED:
+            is_expected = False  # as a TLS alert
+        return RESPONSE_TIME, Outcome(
+            is_expected, f"status {host.page_status}", status=host.page_status * (not is_expected)
+        )
 
+    monkeypatch.setattr(
+        tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
+    )
     monkeypatch.setattr(Host, "run_check", ask_page)
 
 
@@ -67,7 +79,7 @@ def test_a_site_that_fails_on_all_hosts_moves_nothing(seconds):
         assert (site.list_masters(), list_critical(master)) == ([], [])
 
 
-@pytest.mark.parametrize(("before", "after"), [(200, 302), (200, 401), (404, 404), (503, 503)])
+@pytest.mark.parametrize(("before", "after"), [(200, 302), (200, 401), (200, MISDIRECTED), (404, 404), (503, 503)])
 def test_a_site_without_a_plain_front_page_raises_nothing(monkeypatch, before, after):
     monkeypatch.setattr(Host, "page_status", before)
     with start() as (site, master, backup):
@@ -77,6 +89,35 @@ def test_a_site_without_a_plain_front_page_raises_nothing(monkeypatch, before, a
         master.kill("tracker")
         site.run(20)
         assert site.list_masters() == list_critical(master) == []
+
+
+@pytest.mark.parametrize(("status", "moves_vip"), [(200, True), (403, False)])
+def test_a_master_that_has_never_served_the_page_yields_to_a_host_that_does(monkeypatch, status, moves_vip):
+    monkeypatch.setattr(Host, "page_status", 502)
+    with start() as (site, master, backup):
+        backup.page_status = status
+        site.run(25)
+        assert site.list_holders() == [backup if moves_vip else master]
+
+
+def test_a_backup_whose_application_starts_only_with_the_vip_raises_nothing(monkeypatch):
+    monkeypatch.setattr(Host, "page_status", 502)
+    with start() as (site, master, backup):
+        master.page_status = 200
+        site.run(40)
+        assert master.list_problems() == backup.list_problems() == []
+
+
+def test_a_rate_limit_moves_nothing_until_no_request_gets_through():
+    with start() as (site, master, backup):
+        for seconds in (4, 20, 50):
+            master.page_status = 503
+            site.run(seconds)
+            master.page_status = 200
+            site.run(2.5)
+        assert site.list_masters() == []
+        master.page_status = 503
+        site.run_until(lambda: site.list_holders() == [backup], timeout=80, step=1)
 
 
 def test_a_named_page_counts_although_it_has_never_passed(monkeypatch):

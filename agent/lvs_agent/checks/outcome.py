@@ -65,6 +65,8 @@ class Outcome(NamedTuple):
     expiry: Expiry | None = None
 
 
+MISDIRECTED = 421
+"""The status of a failure also if a TLS server has turned away a client that names no site."""
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
 """A database ran the query, and its answer is no."""
 OUTRANKED = Outcome(False, "it commits no writes now, and another server does", kind=FailureKind.STANDBY)

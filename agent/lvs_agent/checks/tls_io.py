@@ -17,7 +17,7 @@ import time
 from typing import TYPE_CHECKING
 
 from ..certificate import Certificate, describe_expiry, read_certificate
-from .outcome import Conversation, Expiry, Outcome, Step
+from .outcome import MISDIRECTED, Conversation, Expiry, Outcome, Step
 from .protocols.http import HttpConversation
 
 if TYPE_CHECKING:
@@ -141,7 +141,9 @@ class TlsConversation(Conversation):
     def _judge_error(self, error: ssl.SSLError) -> Outcome:
         is_turned_away = self._flights > 1 and not self.has_data and str(error.reason).endswith(_CERTIFICATE_REQUIRED)
         if not is_turned_away or self._tls.certificate or not isinstance(self._inner, HttpConversation):
-            return Outcome(False, f"TLS: {error.reason or error}{self._explain_error(error.reason)}")
+            lacks_name = error.reason in _NO_CERTIFICATE and self._object.server_hostname is None
+            text = f"TLS: {error.reason or error}{self._explain_error(error.reason)}"
+            return Outcome(False, text, status=MISDIRECTED if lacks_name else 0)
         return self._inner.on_certificate_required()
 
     def _explain_error(self, reason: str | None) -> str:

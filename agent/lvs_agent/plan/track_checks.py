@@ -78,10 +78,12 @@ class ClientCondition(NetworkCondition):
 
     is_named: the user has named the page. Otherwise the site may have none, so failures count only after a success.
     is_port_watched: another condition notices sooner when the port closes and opens.
+    partners: the same request to each linked host. One that serves it shows that the site has this page.
     """
 
     is_named: bool
     is_port_watched: bool
+    partners: tuple[NetworkCondition, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True)
@@ -281,7 +283,16 @@ def _plan_client_request(document: model.Document, block: model.VrrpTrackCheck) 
     real = Real(document, *track_check.as_servers(replace(block, checks=(get,))), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
         schedule = _repeat(own, max(CLIENT_INTERVAL, track_check.interval(block)))
-        yield ClientCondition("a client's request", schedule, check, page["is_named"], bool(watching))
+        partners = tuple(_ask_partner(peer.address, schedule, check) for peer in effective.global_defs(document).peers)
+        yield ClientCondition("a client's request", schedule, check, page["is_named"], bool(watching), partners)
+
+
+def _ask_partner(address: str, schedule: Schedule, own: Any) -> NetworkCondition:
+    """A status such as 403 may only mean that the partner does not admit this host."""
+    urls = tuple(replace(url, status_codes=((200, 399),)) for url in own.urls)
+    check = replace(own, endpoint=replace(own.endpoint, address=address), urls=urls)
+    check = replace(check, tls=own.tls and replace(own.tls, expiry=0))  # it reports its certificate itself
+    return NetworkCondition(f"the site on {address}", schedule, check)
 
 
 def _repeat(own: Schedule, pause: float) -> Schedule:

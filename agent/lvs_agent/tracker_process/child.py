@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -13,6 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
 from ..checks import certificates_io
+from ..checks.outcome import MISDIRECTED, Outcome
 from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.runner_io import Runner
 from ..checks.transports import DatagramCheck
@@ -36,7 +38,6 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..checks.endpoint import Endpoint
-    from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
@@ -117,6 +118,8 @@ class Tracker:
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
+        self._comparisons: dict[CheckKey, CheckKey] = {}
+        """The requests to partners that run now, each with the client's request that has never passed here."""
         self._reported: messages.TrackedChecks | None = None
 
     def configure(self, document: model.Document) -> None:
@@ -128,6 +131,7 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
+        self._comparisons.clear()
         self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
@@ -153,6 +157,7 @@ class Tracker:
         ]
         self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
         self._rests.end_all()
+        keys += self._comparisons
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
     def status(self) -> dict[str, object]:
@@ -212,11 +217,18 @@ class Tracker:
     def _on_attempt(self, key: CheckKey, state: State, attempted: Outcome) -> None:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
+        if key.condition not in self._plans[key.service].conditions:
+            if attempted.ok and (own := self._comparisons.get(key)):
+                self._verdicts.prolong_success(own.service, own.condition, self._loop.now())
+            return
         outcome = self._follow_binding(key, attempted)
-        if isinstance(key.condition, ClientCondition) and outcome is not None and not attempted.ok:
+        if isinstance(key.condition, ClientCondition) and outcome is not None:
+            if outcome.status == MISDIRECTED and not key.condition.is_named:
+                outcome = Outcome(True, "not served without the site's name")
             may_have_no_page = not key.condition.is_named and not self._verdicts.has_passed(key.service, key.condition)
             is_known = key.condition.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED
-            if may_have_no_page or is_known:
+            self._compare(key.subject, key.condition.partners if may_have_no_page and not outcome.ok else ())
+            if not attempted.ok and (may_have_no_page or is_known):
                 return
         if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
@@ -236,6 +248,20 @@ class Tracker:
             if attempted.ok and outcome is attempted and self._verdicts.is_steady(key.service, key.condition):
                 pause = self._plans[key.service].find_pause(key.condition)
                 self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
+
+    def _compare(self, own: CheckKey, partners: tuple[NetworkCondition, ...]) -> None:
+        """Ask these partners for a page that has never passed here, for as long as this host has the VIP.
+
+        Otherwise a host that has been broken since its start would keep the VIP beside one that works. A backup does
+        not ask, because its application may only start with the VIP.
+        """
+        wanted = {key: each for key, each in self._comparisons.items() if each != own}
+        with contextlib.suppress(OSError):
+            if partners and not list_addresses().keys().isdisjoint(self._plans[own.service].places.vips):
+                wanted.update({CheckKey(own.service, partner): own for partner in partners})
+        if wanted != self._comparisons:
+            self._comparisons = wanted
+            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""

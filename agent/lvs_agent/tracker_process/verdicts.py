@@ -19,6 +19,9 @@ if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
     from ..succession import Lineage
 
+LIMIT_STATUS, LIMIT_MEMORY = 503, 60.0
+"""nginx limits a rate with this status, and lets some requests through. For so many seconds after a client's request
+has got through again, that status is therefore no failure. Otherwise the VIP would flee from its own clients."""
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
 or a restart of the checker says nothing about the service, and must not move an address."""
@@ -50,6 +53,9 @@ class Result(NamedTuple):
     """The last attempt got a bad response, as opposed to silence or a refusal."""
     remedy: str = ""
     """For the way in which the last attempt has failed, if that is known."""
+    status: int = 0
+    """The HTTP status with which the last attempt has failed."""
+    limited_until: float = 0.0
 
 
 class Verdicts:
@@ -104,6 +110,9 @@ class Verdicts:
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
+        if isinstance(condition, ClientCondition) and outcome.status == LIMIT_STATUS and now < before.limited_until:
+            self._results[name, condition] = before._replace(status=LIMIT_STATUS)
+            return
         score = track.after_result(before.score, success=success)
         if isinstance(condition, ClientCondition) and not success and self.verdicts.get(name) is False:
             score = before.score  # the fault is known, and a slow request must not prolong it
@@ -124,6 +133,8 @@ class Verdicts:
             lineage=outcome.lineage or (before.lineage if score.up and not success else None),
             is_error=not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE,
             remedy="" if outcome.ok or is_standby else suggest_remedy(outcome.kind, outcome.status),
+            status=outcome.status,
+            limited_until=now + LIMIT_MEMORY if success and before.status == LIMIT_STATUS else before.limited_until,
         )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
