@@ -16,3 +16,5 @@ bugfixes:
     hosts do. Each host requests ``/`` from its own site every 2 s, and the verdict, ``doctor`` and linked directors request it from the VIP.
   - >-
     agent, floating IP - ``status`` warns with ``client-port-unknown`` if the tracked port is closed on the VIP while another is open.
+  - >-
+    agent, floating IP - A resolver that begins to answer queries to the VIP with REFUSED is reported as ``not-served``.

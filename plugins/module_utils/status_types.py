@@ -519,7 +519,12 @@ class ProbeTarget(_ProbeOptions):
     text: str
 
 
-class Probes(TypedDict):
+class _ProbesOptions(TypedDict, total=False):
+    pages: list[str]
+    """The probes of floating IPs whose response is judged. Version 1.4 takes any response for served."""
+
+
+class Probes(_ProbesOptions):
     """`total` and `failed` count the probes that this director has sent or asked for."""
 
     total: int

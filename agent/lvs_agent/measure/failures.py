@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
 
-from ..failure_kind import NO_CONNECTION
+from ..failure_kind import FailureKind
 from ..ipvs.table import Forward
 from . import clients
 from .record import Failure
@@ -57,8 +57,6 @@ def describe_failure(
     """
     source = result.source.partition("/")[0]
     text = _format_failure(result.sent, result.served, source, result.detail)
-    if probe.key is None and probe.target["port"] and result.symptom.kind in NO_CONNECTION:
-        text += "; if clients use another port, write it as client_port in the tracked check"
     if result.outcome == NO_MASTER:
         # Clients prove nothing here: they are served until their router forgets the MAC address.
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
@@ -80,6 +78,10 @@ def describe_failure(
         return Failure(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed))
     if not admission.is_admitted(source, admission.describe_admission(firewall, packet)):
         facts = facts._replace(kept_out_by="the master")
+    if probe.is_port_guessed and not facts.has_connected:
+        text += "; if clients use another port, write it as client_port in the tracked check"
+    elif result.symptom.kind is FailureKind.UNREACHABLE and {one.forward for one in pool.servers} == {Forward.DR}:
+        text += "; with DR, look whether the servers have the VIP"
     return Failure(text, facts)
 
 

@@ -49,4 +49,5 @@ def _name_subject(sender: str, probe: Probe) -> str:
 
 def _digest(probe: Probe, methods: Collection[int]) -> int:
     request = probe.target["request"]
-    return zlib.crc32(repr((request["payload"], request["tls_name"], probe.has_snat, sorted(methods))).encode())
+    parts = (request["payload"], request["tls_name"], probe.has_snat, sorted(methods))
+    return zlib.crc32(repr(parts).encode(), request.get("is_dns", False))

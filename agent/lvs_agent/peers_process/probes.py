@@ -108,13 +108,14 @@ class Probes:
             "total": self._total,
             "failed": self._failed,
             "targets": {name: _describe_row(row) for name, row in verdict.items()},
+            "pages": sorted(self._pages),
         }
 
     def list_problems(self) -> Iterator[Finding]:
         """List the lasting failures that this director or another master has found."""
         for name, (state, text, _clients_connect) in self._merge_verdicts().items():
             if state is State.FAILED:
-                yield make_finding("not-served", name, f"{name} is not served: {text}")
+                yield make_finding("not-served", name, f"not served: {text}")
         records = (item for rounds in self._rounds.values() for item in rounds.records.items())
         for name in {name: None for name, one in records if (one.state, one.excuse) == (State.EXCUSED, PORT_UNKNOWN)}:
             cause = f"{name} is closed, and no other port is known to serve clients"

@@ -172,7 +172,10 @@ def _plan_request(protocol: str, address: str, port: int, check: ClientCheck | N
         payload = bytes.fromhex(check["name"]) or udp.PAYLOAD
     else:
         return None
-    return _make_checked_request(EXCHANGE, payload, check)
+    request = _make_checked_request(EXCHANGE, payload, check)
+    if "is_named" in check:  # of a floating IP, whose checks come from 127.0.0.1
+        request["is_dns"] = True
+    return request
 
 
 def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 
 _CAUSES_OF_STALL = "a slow server, or a wrong MTU"
 _ACCESS_DENIED = (401, 403)
+_DNS_REFUSED = 5
 
 
 class Dialogue:
@@ -72,6 +73,8 @@ class Dialogue:
             self._read_page(data)
         elif self.request["kind"] == HTTP:
             self._read_status(data)
+        elif self.request.get("is_dns") and int.from_bytes(data[3:4], "big") & 0x0F == _DNS_REFUSED:
+            self.finish(BAD_RESPONSE, "DNS status REFUSED: the resolver does not admit this address")
         else:
             self.finish(SERVED)
         return b""

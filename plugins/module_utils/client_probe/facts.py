@@ -66,7 +66,7 @@ class RequestFacts(NamedTuple):
     is_optional: bool = False
     """The service fails open, and the request is for a check's own URL."""
     guesses_page: bool = False
-    """It is for the front page of a floating IP, which no check requests."""
+    """It is for the front page of a floating IP, or for its resolver, which may admit only clients."""
 
 
 class Facts(NamedTuple):
@@ -121,8 +121,8 @@ def describe_request(service: Service, port: int) -> RequestFacts:
 
 def describe_floating_request(check: ClientCheck) -> RequestFacts:
     """Return the facts about the probe's request to a port of a floating IP."""
-    is_guess = check.get("protocol") == "http" and not check["is_named"]
-    return RequestFacts(guesses_host=is_guess and not check["host"], guesses_page=is_guess)
+    is_guess = check.get("is_named") is False
+    return RequestFacts(guesses_host=is_guess and not check.get("host"), guesses_page=is_guess)
 
 
 def add_agent_view(facts: Facts, view: AgentView, service: str, probe: str) -> Facts:

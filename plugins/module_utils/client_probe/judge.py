@@ -130,8 +130,8 @@ def _excuse_unknown_page(facts: Facts) -> Excuse | None:
     if not facts.request.guesses_page or facts.result not in (BAD_RESPONSE, TIMEOUT) or _has_passed(facts):
         return None
     if facts.has_connected and (facts.symptom.status or facts.request.guesses_host):
-        remedy = "name what clients use as `virtualhost`, `probe` or `client_port` in `track`"
-        return Excuse(f"has never got a page at /, and the site may have none ({facts.detail})", remedy)
+        remedy = "name what clients use as `virtualhost`, `probe` or `client_port` in `track`, or admit the directors"
+        return Excuse(f"has never been served, and its request may not be a client's ({facts.detail})", remedy)
     return None
 
 

@@ -38,6 +38,8 @@ CALL_ID = b"lvs-probe-call-id"
 class _RequestOptions(TypedDict, total=False):
     accepts_expired: bool
     """The user has said that the date of the certificate does not matter."""
+    is_dns: bool
+    """The status REFUSED counts as a failure."""
     may_be_slow: bool
     """Servers that are too slow for their checks still get clients."""
     front_page: str

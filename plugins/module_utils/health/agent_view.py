@@ -29,7 +29,7 @@ class State(enum.Enum):
 
 def read_view(status: Status | None, *, is_outdated: bool = False) -> AgentView:
     """Return the view. is_outdated: the file has just changed, so what has passed before may not pass now."""
-    view: AgentView = {"checks_pass": {}, "has_passed": {}, "clients_connect": []}
+    view: AgentView = {"checks_pass": {}, "has_passed": {}, "clients_connect": [], "pages": []}
     if status is None:
         return view
     if checker := status.get("checker"):
@@ -39,6 +39,7 @@ def read_view(status: Status | None, *, is_outdated: bool = False) -> AgentView:
     peers = status.get("peers")
     if not peers or "probes" not in peers:
         return view
+    view["pages"] = peers["probes"].get("pages", [])
     for name, probe in peers["probes"]["targets"].items():
         if probe["state"] == State.EXCUSED.value:
             view["has_passed"][name] = False

@@ -48,6 +48,8 @@ def describe_client_port(block: model.VrrpTrackCheck) -> ClientPort | None:
     checks = [one for one in block.checks if isinstance(one, model.Check) and getattr(one, "connect_port", 0) == port]
     timeout = track_check.timeout(block)
     if datagram := next(filter(None, map(_describe_datagram, checks)), None):
+        if datagram["protocol"] == "dns":
+            datagram["is_named"] = False
         udp: ClientPort = {"protocol": "UDP", "port": port, "check": {**datagram, "timeout": timeout}}
         return {**udp, "is_guessed": True} if block.client_port_guessed and port != _DNS_PORT else udp
     if not port or any(isinstance(check, (model.UdpCheck, model.RadiusCheck)) for check in checks):

@@ -86,7 +86,7 @@ class ClientCheck(TypedDict, total=False):
     verb: the HTTP method, or the DNS record type.
     name: the URL's path, the DNS name, the SIP user, or the UDP payload in hexadecimal.
     tls_name: missing without TLS, '' for TLS without a server name.
-    is_named: the user has named this page in `probe`, so no other status will do.
+    is_named: the user has named this page in `probe`, so no other status will do. False: the request is a guess.
     """
 
     protocol: str
@@ -262,6 +262,7 @@ class AgentView(TypedDict):
     checks_pass: dict[str, bool | None]
     has_passed: dict[str, bool]
     clients_connect: list[str]
+    pages: list[str]
 
 
 class _OptionalReport(TypedDict, total=False):

@@ -21,7 +21,7 @@ CODES = (
         ERROR,
         Source.AGENT | Source.DOCTOR,
         "Requests through the master, or those that reach one real server, keep failing.",
-        "run `lvs-agent doctor` on the master; if only the backup is blocked, allow its requests or set peer_probe off",
+        "look at the application and the firewall; `lvs-agent doctor` on the master tells more",
         covered_by=("probe-failed",),
     ),
     Code(

@@ -109,14 +109,15 @@ def _add_floating_port(facts: Facts, survey: Survey, measurement: Measurement, m
     address, port = measurement["address"], measurement["port"]
     for master in masters:
         report = survey.directors[master]
-        if "agent_view" in report and report["agent_view"]["has_passed"].get(measurement["service"]):
-            facts = facts._replace(history=History.PASSED)
         findings = {(finding.code, finding.subject) for finding in (Finding(*row) for row in report["findings"])}
         if ("client-port-unknown", format_endpoint(address, port)) in findings:
             facts = facts._replace(may_serve_only_check=True)
         for vip, own in list_floating_ports(survey.expected[master], ()):
             if (vip, own["port"]) == (address, port):
                 facts = facts._replace(request=describe_floating_request(own["check"]))
+        view, name = report.get("agent_view"), measurement["service"]
+        if view and view["has_passed"].get(name) and (not facts.request.guesses_page or name in view["pages"]):
+            facts = facts._replace(history=History.PASSED)
     return facts
 
 

@@ -131,7 +131,12 @@ def test_the_vips_leave_proxies_without_back_ends_and_stay_if_all_have_lost_them
     hosts.d1.batch(f"route add unreachable {BACKEND}/32")
     becomes(lambda: list_sites(hosts.d2), set(PROXIES), 50)
     hosts.d2.batch(f"route add unreachable {BACKEND}/32")
-    becomes(lambda: sum("is not served" in text for text in list_problems(hosts.d2, "critical")), len(PROXIES), 90)
+    becomes(
+        lambda: sum(row["state"] == "failed" for row in hosts.d2.ask()["peers"]["probes"]["targets"].values()),
+        len(PROXIES),
+        90,
+    )
+    assert any("not served" in text for text in list_problems(hosts.d2, "critical"))
     for director in (hosts.d1, hosts.d2):
         director.batch(f"route del unreachable {BACKEND}/32")
     becomes(lambda: list_problems(hosts.d2, "critical") + list_problems(hosts.d1, "critical"), [], 40)

@@ -6,6 +6,16 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.dialogue import Dialogue
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
+    Facts,
+    History,
+    describe_floating_request,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import read_symptom
+from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import read_view
+from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 
 from lvs_agent.measure.messages import Probing, mark_pages, unmark_pages
@@ -15,6 +25,10 @@ from .test_measured import measurement, plan, survey_of
 
 SERVES, FAILS = "the cluster serves", "the cluster DOES NOT SERVE"
 UNKNOWN = "the cluster holds its VIPs, but no request has shown that it serves"
+
+
+def view_agent(state, **more):
+    return read_view({"peers": {"probes": {"targets": {WEB: {"state": state}}, **more}}})
 
 
 def write_file(lines, check="HTTP_GET {, connect_port 80, url {, path /health, }, }"):
@@ -81,7 +95,7 @@ EXPIRED = {**ERROR, "detail": "the certificate expired", "status": 0}
 )
 def test_the_verdict_says_serves_only_after_a_request(lines, row, has_passed, headline, codes):
     cluster = Cluster(write_file(lines))
-    cluster.director("d1")["agent_view"] = {"checks_pass": {}, "has_passed": {WEB: has_passed}, "clients_connect": []}
+    cluster.director("d1")["agent_view"] = view_agent("served" if has_passed else "cannot-tell", pages=[WEB])
     verdict = judge_cluster(survey_of(cluster, d2=row))
     assert (verdict.lines[0], [problem.code for problem in verdict.problems]) == (headline, codes)
 
@@ -91,3 +105,28 @@ def test_a_syn_of_the_last_release_does_not_count_as_a_page():
     assert WEB not in mark_pages(message, {WEB}).counts
     assert unmark_pages(mark_pages(message, {WEB}), {WEB}) == message
     assert unmark_pages(message, {WEB}).counts == {"TCP 192.0.2.80:25": 1}
+
+
+def test_the_verdict_does_not_take_a_syn_of_the_last_release_for_a_page():
+    cluster = Cluster(write_file("client_port 80"))
+    cluster.director("d1")["agent_view"] = view_agent("served")
+    assert judge_cluster(survey_of(cluster, d2=ERROR)).lines[0] == UNKNOWN
+
+
+RESOLVER = write_file("client_port 53", "DNS_CHECK {, connect_port 53, }")
+
+
+@pytest.mark.parametrize(("status", "result"), [(0, "served"), (3, "served"), (5, "bad-response")])
+def test_a_resolver_that_refuses_the_query_does_not_serve(status, result):
+    (target,) = plan(RESOLVER)
+    dialogue = Dialogue(target["request"])
+    dialogue.on_data(bytes((0, 53, 0x81, 0x80 | status)))
+    assert dialogue.outcome.result == result
+
+
+@pytest.mark.parametrize("history", History)
+def test_a_resolver_may_always_have_admitted_only_clients(history):
+    (block,) = conf.read(RESOLVER, "keepalived.conf").document.vrrp_track_checks
+    request = describe_floating_request(describe_client_port(block)["check"])
+    facts = Facts("bad-response", read_symptom(EXPIRED), request=request, history=history)
+    assert (find_excuse(facts) is None) == (history is History.PASSED)

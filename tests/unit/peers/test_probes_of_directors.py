@@ -14,6 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import SOURCE_PORTS, Outcome, summarize
 from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health import ruleset_iptables
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_status_rows
 from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.ipvs.connections import MAX_QUICK_LINES, Connection
@@ -151,7 +152,12 @@ def test_a_healthy_pair_sends_two_requests_for_each_server_twice_a_minute(pair):
     assert [[target["count"] for target in batch] for batch in pair.sent] == [[2]] * 10
     assert [[target["count"] for target in batch] for batch in pair.sent_directly] == [[1, 1]] * 10
     for director in pair.directors.values():
-        assert director.report() == {"total": 10, "failed": 0, "targets": {WEB: {"state": "served", "text": ""}}}
+        assert director.report() == {
+            "total": 10,
+            "failed": 0,
+            "targets": {WEB: {"state": "served", "text": ""}},
+            "pages": [],
+        }
 
 
 @pytest.mark.parametrize("begin", range(11, 42, 6))
@@ -165,6 +171,14 @@ def test_an_outage_is_critical_on_both_within_a_minute_and_until_its_end(pair, b
     assert pair.stays(ALARM, 100)
     pair.outcome = SERVED
     assert pair.after(16) == QUIET
+
+
+def test_silent_servers_of_two_services_are_one_problem(pair):
+    pair.start(ports=(80, 443)).after(20)
+    pair.outcome = LOST
+    pair.after(60)
+    (row,) = list_status_rows(pair.directors["d1"].list_problems())
+    assert "look whether the servers have the VIP; it affects TCP 192.0.2.80:" in row["text"]
 
 
 @pytest.mark.parametrize("begin", range(20, 42, 3))
