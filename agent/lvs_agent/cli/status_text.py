@@ -198,9 +198,10 @@ def _add_routers(screen: Screen, status: Status, *, verbose: bool) -> None:
     screen.add_section("Acquire", acquired)
 
     units: list[Row] = []
-    for name, each in read_units(status).items():
-        kind = {"running": GOOD, "stopped": QUIET, "failed": BAD}.get(each["state"], DOUBT)
-        units.append([name if len(instances) > 1 else "", ", ".join(each["units"]), State(each["state"], kind)])
+    for name, group in read_units(status).items():
+        kind = {"running": GOOD, "stopped": QUIET, "failed": BAD}.get(group["state"], DOUBT)
+        owner = name if len(instances) > 1 else ""
+        units.append([owner, ", ".join(group["units"]), State(group["state"], kind)])
     screen.add_section("Units", units)
 
 
