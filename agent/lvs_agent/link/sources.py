@@ -9,6 +9,7 @@ to set, and the rules of a killed agent cannot make a host send from an address 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
 
 _FAMILIES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _LINK_LOCAL = {"ip": "169.254.0.0/16", "ip6": "fe80::/10"}
@@ -38,24 +39,38 @@ def reply_from(table: str, vips: Collection[str]) -> tuple[str, ...]:
 
 
 def _reply_in_family(table: str, family: str, vips: Sequence[str], size: int) -> Iterator[str]:
+    """Every UDP packet of the host passes here. So only a reply that has to change tries one VIP after the other."""
     request, reply = f"{family} saddr . udp sport . udp dport", f"{family} daddr . udp dport . udp sport"
-    options = f"type {_FAMILIES[family]} . inet_service . inet_service; flags dynamic, timeout; size {size};"
-    every, direct = _format_set(vips), f"{family}_direct"
+    options = f"type {_FAMILIES[family]} . inet_service . inet_service; flags dynamic, timeout;"
+    every, direct, forget = _format_set(vips), f"{family}_direct", f"{family}_forget"
+    names = {vip: f"{family}_{number}" for number, vip in enumerate(vips)}
+    known = f"{family}_known" if len(vips) > 1 else names[vips[0]]
+    yield f"add chain {table} {forget}"
+    for name, room in {**dict.fromkeys(names.values(), size), known: size * len(vips)}.items():
+        yield f"add set {table} {name} {{ {options} size {room}; timeout {_CLIENT_TIMEOUT}; }}"
+        yield f"add rule {table} {forget} delete @{name} {{ {request} }}"
     # One socket may ask the host's own address and then a VIP without waiting. The first reply is then left alone.
-    yield f"add set {table} {direct} {{ {options} timeout {_REPLY_TIMEOUT}; }}"
-    yield f"add rule {table} requests {family} daddr != {every} update @{direct} {{ {request} }}"
+    yield f"add set {table} {direct} {{ {options} size {size}; timeout {_REPLY_TIMEOUT}; }}"
     yield f"add rule {table} replies {family} saddr {every} accept"
     yield f"add rule {table} replies {reply} @{direct} delete @{direct} {{ {reply} }} accept"
-    for number, vip in enumerate(vips):
-        name = f"{family}_{number}"
-        asked = f"add rule {table} requests {family} daddr {vip}"
-        yield f"add set {table} {name} {{ {options} timeout {_CLIENT_TIMEOUT}; }}"
-        yield f"add rule {table} requests {family} daddr != {vip} delete @{name} {{ {request} }}"
-        yield f"{asked} udp dport != 53 update @{name} {{ {request} }}"
-        yield f"{asked} udp dport 53 update @{name} {{ {request} timeout {_DNS_TIMEOUT} }}"
+    yield f"add rule {table} replies {reply} != @{known} accept"
+    for vip, name in names.items():
+        note = partial(_note_client, dict.fromkeys((known, name)))
+        yield f"add chain {table} {name}"
+        yield f"add rule {table} {name} {request} != @{name} {request} @{known} jump {forget}"
+        yield f"add rule {table} {name} udp dport != 53 {note(request)}"
+        yield f"add rule {table} {name} udp dport 53 {note(f'{request} timeout {_DNS_TIMEOUT}')}"
         # The keepalives of a former master would keep the client from connecting to the new one.
         yield f"add rule {table} replies {reply} @{name} {family} saddr set {vip} fib saddr type != local drop"
-        yield f"add rule {table} replies {family} saddr {vip} udp sport != 53 update @{name} {{ {reply} }}"
+        yield f"add rule {table} replies {family} saddr {vip} udp sport != 53 {note(reply)} accept"
+    chains = _format_set([f"{vip} : goto {name}" for vip, name in names.items()])
+    yield f"add rule {table} requests {family} daddr vmap {chains}"
+    yield f"add rule {table} requests update @{direct} {{ {request} }}"
+    yield f"add rule {table} requests {request} @{known} jump {forget}"
+
+
+def _note_client(sets: Collection[str], element: str) -> str:
+    return " ".join(f"update @{name} {{ {element} }}" for name in sets)
 
 
 def send_from(table: str, devices: Mapping[str, Collection[str]], exempt: Collection[str]) -> tuple[str, ...]:

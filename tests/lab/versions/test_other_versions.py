@@ -77,7 +77,7 @@ def test_an_old_nft_sets_the_rules_of_a_floating_ip(address):
     vip = ip_address(address).packed
     listing = Listing(vip, vip, 60, (Flow(vip, 4000, 80), Flow(vip, 4001, 80)))
     for commands in (
-        replace_table("inet", "replies", sources.reply_from("replies", [address])),
+        replace_table("inet", "replies", sources.reply_from("replies", [address, "10.0.0.101"])),
         replace_table(
             "inet", "outgoing", sources.send_from("outgoing", {address: ["eth0"]}, ["10.1.0.0/16", "fd00::2"])
         ),

@@ -12,9 +12,11 @@ from finishing_site import VIP6, Site, ask, await_end, stand_by
 from netns import SLOWER, becomes, wait
 from vrrp_segment import VIP, segment
 
+from lvs_agent.link import sources
+
 pytestmark = pytest.mark.netns(limit=200)
 
-VPN_PORT = 1194
+VPN_PORT, SECOND_VIP = 1194, "10.0.0.101"
 FIREWALL = """add table inet host
 add chain inet host output { type filter hook output priority 0; }
 add rule inet host output udp sport 1194 ct state != established drop"""
@@ -23,7 +25,7 @@ add rule inet host output udp sport 1194 ct state != established drop"""
 @pytest.fixture(scope="module")
 def lan():
     with segment() as hosts, Site(hosts) as site:
-        site.start(timeout=0, lines="nopreempt\n@lvs_agent reply_from_vip\n@lvs_agent send_from_vip")
+        site.start(timeout=0, more=[SECOND_VIP], lines="nopreempt\n@lvs_agent reply_from_vip\n@lvs_agent send_from_vip")
         for director in site.directors:
             becomes(lambda director=director: "lvs_agent_outgoing" in director.run("nft", "list tables"), True)
             becomes(lambda director=director: "lvs_agent_replies" in director.run("nft", "list tables"), True)
@@ -81,6 +83,19 @@ def test_a_client_gets_each_reply_from_the_address_that_it_has_asked(lan, open_s
         assert exchange(client, server, *addresses) == addresses
     assert exchange(client, server, vip, size=4000) == [vip]
     lan.hosts.d1.run("nft", "delete table inet host")
+
+
+@pytest.mark.parametrize("port", [VPN_PORT, 53])
+def test_a_client_may_change_from_one_vip_to_another(lan, open_socket, port):
+    server, client = open_socket(lan.hosts.d1, port), open_socket(lan.hosts.client)
+    for address in (SECOND_VIP, VIP, SECOND_VIP, "10.0.0.1", "10.0.0.1", SECOND_VIP):
+        assert exchange(client, server, address) == [address]
+
+
+def test_a_request_passes_no_more_rules_with_a_hundred_vips_than_with_one():
+    vips = [f"10.0.0.{number}" for number in range(100, 200)]
+    counts = {sum(" t requests " in line for line in sources.reply_from("t", some)) for some in (vips, vips[:1])}
+    assert len(counts) == 1
 
 
 @pytest.mark.parametrize(("vip", "network"), [(VIP, "10.0.0."), (VIP6, "fd00::")])
