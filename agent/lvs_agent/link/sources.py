@@ -64,6 +64,8 @@ def _reply_in_family(table: str, family: str, vips: Sequence[str], size: int) ->
         yield f"add rule {table} replies {reply} @{name} {family} saddr set {vip} fib saddr type != local drop"
         yield f"add rule {table} replies {family} saddr {vip} udp sport != 53 {note(reply)} accept"
     chains = _format_set([f"{vip} : goto {name}" for vip, name in names.items()])
+    # A reply to this host's own request would count as a request, and after a move block that port.
+    yield f"add rule {table} requests iif lo {family} saddr {every} accept"
     yield f"add rule {table} requests {family} daddr vmap {chains}"
     yield f"add rule {table} requests update @{direct} {{ {request} }}"
     yield f"add rule {table} requests {request} @{known} jump {forget}"

@@ -134,12 +134,15 @@ def test_a_former_master_sends_nothing_from_the_vip(lan, open_socket):
     waiting = open_socket(d1, kind=socket.SOCK_STREAM)
     waiting.connect(at("10.0.0.9", 25))
     assert (exchange(client, server, VIP), find_source(clocks[0], time_server, "10.0.0.9")) == ([VIP], VIP)
+    own_client, new_server = open_socket(d1), open_socket(d2, VPN_PORT)
+    assert [*exchange(own_client, server, VIP), *exchange(own_client, server, VIP6)] == [VIP, VIP6]
     stand_by(d1)
+    assert [*exchange(own_client, new_server, VIP), *exchange(own_client, new_server, VIP6)] == [VIP, VIP6]
     assert await_end(waiting, 5) == "ConnectionAbortedError"
     assert [find_source(clock, time_server, "10.0.0.9") for clock in clocks] == ["10.0.0.1", VIP]
     with pytest.raises(PermissionError):
         server.sendto(b"keepalive", at("10.0.0.9", 4000))
-    assert exchange(client, open_socket(d2, VPN_PORT), VIP) == [VIP]
+    assert exchange(client, new_server, VIP) == [VIP]
 
 
 def test_status_says_that_the_rules_cannot_be_set(lan):
