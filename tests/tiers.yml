@@ -416,6 +416,7 @@ tiers:
   tests/lab/vrrp/test_reset_connections.py:
     "*": all
     test_waiting_clients_*[standby]: ci
+  tests/lab/vrrp/test_source_addresses.py: {test_beyond_the_limit_*: all}
   tests/lab/vrrp/test_split_brain.py: {"*": all, test_the_vrids_differ: ci}
   tests/lab/vrrp/test_undone_hand_over.py: all
   tests/lab/vrrp/test_unheard_peers.py: {"*": all, test_adverts_arrive_*: ci}

@@ -9,6 +9,7 @@ import socket
 
 import pytest
 from finishing_site import VIP6, Site, ask, await_end, stand_by
+from limit_trials import Row, trying
 from netns import SLOWER, becomes, wait
 from vrrp_segment import VIP, segment
 
@@ -96,6 +97,19 @@ def test_a_request_passes_no_more_rules_with_a_hundred_vips_than_with_one():
     vips = [f"10.0.0.{number}" for number in range(100, 200)]
     counts = {sum(" t requests " in line for line in sources.reply_from("t", some)) for some in (vips, vips[:1])}
     assert len(counts) == 1
+
+
+def test_beyond_the_limit_only_new_clients_get_replies_from_the_own_address(lan, open_socket):
+    server = open_socket(lan.hosts.d1, VPN_PORT)
+    known, new = open_socket(lan.hosts.d2), open_socket(lan.hosts.d2)  # `send_from_vip` leaves a partner alone
+    crowd = [open_socket(lan.hosts.client) for _number in range(4)]
+    assert exchange(known, server, VIP) == [VIP]
+    with trying(Row("link", "UDP clients of all floating IPs that `reply_from_vip` remembers"), 1):
+        for sock in crowd:  # each of the three VIPs has a third of the limit
+            for port in range(2000, 32000):
+                sock.sendto(b"?", at(VIP, port))
+        assert (exchange(known, server, VIP), exchange(new, server, VIP)) == ([VIP], ["10.0.0.1"])
+    lan.hosts.d1.run("nft", "flush set inet lvs_agent_replies ip_0")
 
 
 @pytest.mark.parametrize(("vip", "network"), [(VIP, "10.0.0."), (VIP6, "fd00::")])

@@ -143,9 +143,9 @@ def test_a_server_cannot_draw_on_the_screen_of_status(capsys, monkeypatch) -> No
     status["vrrp"]["instances"][ACTS] = status["vrrp"]["instances"].pop("VI_1")
     status["checker"]["services"][0]["servers"][0]["checks"][0]["text"] = ACTS
     monkeypatch.setattr("lvs_agent.control.unix.ask", lambda *_: {"ok": True, "status": status})
-    assert cli.main(["status"]) == 0
+    assert cli.main(["status", "--verbose"]) == 0
     shown = capsys.readouterr().out
-    assert shown.count(r"web\x1b[2J\x07\u202e\u2028\n<0>forged\u009b1m") == 2
+    assert shown.count(r"web\x1b[2J\x07\u202e\u2028\n<0>forged\u009b1m") == 3
     assert shown.replace("\n", "").isprintable()
 
 

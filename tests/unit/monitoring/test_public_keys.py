@@ -70,6 +70,7 @@ PUBLIC = {
     "Moves": "finishing reset passing obstacle",
     "Finishing": "connections seconds_left",
     "ResetConnections": "connections reason",
+    "ProbesOptions": "pages",
     "Probes": "total failed targets",
     "ProbeOptions": "clients_connect",
     "ProbeTarget": "state text",

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two linked directors probe in virtual time. Only requests, tables, firewall and threads are replaced."""
+"""Two linked directors probe in virtual time. Only requests, tables, firewall and threads are replaced.
+
+Long because all tests need the same replacements.
+"""
 
 from __future__ import annotations
 
