@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import socket
 import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -51,6 +52,8 @@ LISTEN_TIME, NEW_ADDRESS_LISTEN_TIME, MAX_ADVERT_LISTEN_TIME = 0.1, 1.2, 5.0
 CONNECT_TIMEOUT, DOWN_CONNECT_TIMEOUT = 7.5, 0.3
 """Seconds for a server that gets clients (enough for three lost SYNs), and for one that is known to be down."""
 ELECTION_MARGIN, MAX_ELECTION_TIME, POLL_INTERVAL = 3.0, 30.0, 0.3
+UNITS_TIMEOUT = 60.0
+"""Seconds that the verdict waits for the units of `run` to stop on one host and to start on another."""
 REMOVAL_TIMEOUT = 15.0
 """Seconds that the health checks get to take out a server that has just failed."""
 SESSION_TIMEOUT, RECHECK_TIMEOUT = 10.0, 1.0
@@ -176,15 +179,33 @@ def _await_election(
     """
     interval = max((router["advert_int"] for router in expected["routers"]), default=0.0)
     deadline = time.monotonic() + min(MAX_ELECTION_TIME, 4 * interval + ELECTION_MARGIN)
+    units_deadline = time.monotonic() + UNITS_TIMEOUT
     while True:
         neighbours = _ask_neighbours(expected, peers, new, interval)
         links = host_io.read_links()
         holds = _list_held(expected, links)
         table = _read_weights(expected)
         is_settled = _is_settled(expected, holds, _count_other_holders(neighbours, links, peers), table)
-        if is_settled or not wait or time.monotonic() > deadline:
+        is_pending = wait and time.monotonic() < units_deadline and _are_units_pending(expected)
+        if not is_pending and (is_settled or not wait or time.monotonic() > deadline):
             return neighbours, links, holds, table
         time.sleep(POLL_INTERVAL)
+
+
+def _are_units_pending(expected: Requirements) -> bool:
+    """Whether the units of `run` are on their way. A backup sees that only by the master's ports."""
+    status = extract_status(ask_agent("status")) if expected["units"] else None
+    vrrp = status.get("vrrp") if status else None
+    states = {group["state"] for group in vrrp.get("units", {}).values()} if vrrp else set()
+    if states != {"stopped"}:
+        return not states.isdisjoint(("waiting", "starting", "stopping"))
+    ports = [(vip, own["port"]) for vip, own in list_floating_ports(expected, []) if own["protocol"] == "TCP"]
+    try:
+        for endpoint in ports:
+            socket.create_connection(endpoint, timeout=1).close()
+    except OSError:
+        return True
+    return False
 
 
 def _read_revision(path: str, digest: str) -> tuple[str, list[Finding]]:

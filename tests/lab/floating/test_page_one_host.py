@@ -159,7 +159,7 @@ def test_a_recipe_serves_on_one_host_through_all_events(user, name):
         assert ("the cluster serves" if has_port else "the cluster holds its VIPs") in deploy(user, name)
         pair.settle()
         if name == "openvpn":
-            assert "1 received" in connect_vpn(cluster)
+            assert "bytes from 10.8.0.1" in connect_vpn(cluster)
         assert pair.count_idle_lines() < 120
         started = f"cat '/sys/fs/cgroup/system.slice/{pair.service.group}/cgroup.procs' | sort -n | head -n 1"
         before = cluster.ssh(pair.holder, started).stdout

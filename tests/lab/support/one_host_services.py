@@ -108,7 +108,8 @@ def connect_vpn(cluster):
     subprocess.run(["tar", "xf", PACKAGES, "-C", folder, "./usr/sbin/openvpn", "./usr/lib"], check=True)
     program = f"env LD_LIBRARY_PATH={folder}/usr/lib/x86_64-linux-gnu timeout 60 {folder}/usr/sbin/openvpn"
     options = f"--client --dev tun --remote {VIP} --nobind --ca {pem} --cert {pem} --key {pem}"
-    command = f"{program} {options} --script-security 2 --route-up '/bin/sh -c \"ping -c 1 10.8.0.1 >&2; kill $PPID\"'"
+    script = "(/bin/ping -c 1 -w 30 10.8.0.1 >&2; kill $PPID) &"  # OpenVPN passes no packet while it waits for this
+    command = f"{program} {options} --script-security 2 --route-up '/bin/sh -c \"{script}\"'"
     done = cluster.run(["sh", "-c", command], check=False)
     return done.stdout + done.stderr
 

@@ -4,12 +4,34 @@
 
 from __future__ import annotations
 
+import io
+
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import floating_units_io as units_io
+from ansible_collections.lvs.cluster.plugins.module_utils.health import director_io, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import ProgramResult
 
 UNITS = ("milter.service", "postfix.service")
 PART = "postfix@-.service"
+MAIL = """@lvs_agent vrrp_track_check mail {
+@lvs_agent client_port 25
+@lvs_agent TCP_CHECK {
+@lvs_agent connect_port 25
+@lvs_agent }
+@lvs_agent }
+vrrp_instance V {
+interface eth0
+virtual_router_id 80
+@lvs_agent run postfix
+@lvs_agent track_check {
+@lvs_agent mail
+@lvs_agent }
+virtual_ipaddress {
+192.0.2.80
+}
+}
+"""
 
 
 class Systemd:
@@ -67,3 +89,28 @@ def test_freeing_starts_the_enabled_ones_and_spares_another_agent_s(systemd, tmp
     assert units_io.free_units(str(tmp_path / "units")) == ""
     assert [path.name for path in (tmp_path / "system").iterdir()] == ["other.service.d"]
     assert systemd.commands[-2:] == ["daemon-reload", "start postfix.service"]
+
+
+@pytest.mark.parametrize(
+    ("state", "is_open", "is_pending"),
+    [
+        ("waiting", True, True),
+        ("starting", True, True),
+        ("stopping", True, True),
+        ("running", False, False),
+        ("failed", False, False),
+        ("stopped", False, True),
+        ("stopped", True, False),
+    ],
+)
+def test_the_verdict_waits_for_units_that_are_on_their_way(monkeypatch, state, is_open, is_pending):
+    def connect(endpoint, **_options):
+        assert endpoint == ("192.0.2.80", 25)
+        if not is_open:
+            raise ConnectionRefusedError
+        return io.BytesIO()
+
+    status = {"vrrp": {"units": {"V": {"state": state}}}}
+    monkeypatch.setattr(director_io, "ask_agent", lambda _command: {"ok": True, "status": status})
+    monkeypatch.setattr(director_io.socket, "create_connection", connect)
+    assert director_io._are_units_pending(expectations.derive(conf.read(MAIL, "d1").document)) is is_pending
