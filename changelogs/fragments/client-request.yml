@@ -12,6 +12,9 @@ minor_changes:
     agent, floating IP - ``track`` and ``vrrp_track_check`` take ``virtualhost`` and ``probe``, as a service does.
 bugfixes:
   - >-
+    verdict, doctor, linked directors - A balanced web site that serves only its health page is reported. They request ``/`` in place
+    of the check's URL. If ``/`` has never been served, they warn with ``probe-inconclusive``; name another page in ``probe`` then.
+  - >-
     agent, floating IP - The VIP leaves a proxy that serves its health page but gives errors to clients, and that is critical if all
     hosts do. Each host requests ``/`` from its own site every 2 s, and the verdict, ``doctor`` and linked directors request it from the VIP.
   - >-

@@ -521,7 +521,7 @@ class ProbeTarget(_ProbeOptions):
 
 class _ProbesOptions(TypedDict, total=False):
     pages: list[str]
-    """The probes of floating IPs whose response is judged. Version 1.4 takes any response for served."""
+    """The probes that ask for a front page, which version 1.4 does not."""
 
 
 class Probes(_ProbesOptions):

@@ -91,7 +91,7 @@ class Prober:
         paths = []
         for name, servers in questions.servers.items():
             probe = probes[name]
-            if name in questions.rate_limited and probe.request.repeats_check:
+            if name in questions.rate_limited and (probe.request.repeats_check or probe.request.guesses_page):
                 probe = probe._replace(target={**probe.target, "request": make_request(HANDSHAKE)})
             paths += [make_path(probe, server) for server in servers]
         groups = servers_io.measure_groups(paths, links, self.plan.vips)

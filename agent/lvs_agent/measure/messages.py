@@ -16,8 +16,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view impo
 MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
 """In a round, in a verdict, and characters in a text: a message has at most 64 KiB."""
 _PAGE_MARK = " page"
-"""Follows the name of a floating IP's probe for a page. Version 1.4 sends only a SYN under the plain name, and a site
-without such a page must not seem to have served it once."""
+"""Follows the name of a probe for a front page. Version 1.4 sends a SYN or the check's request under the plain name,
+and a site without such a page must not seem to have served it once."""
 
 
 class Result(NamedTuple):
@@ -56,7 +56,7 @@ class Probing(NamedTuple):
 
 
 def mark_pages(message: Probing, pages: Collection[str]) -> Probing:
-    """Return a message as it is sent. pages: the names of the probes that ask a floating IP for a page."""
+    """Return a message as it is sent. pages: the names of the probes that ask for a front page."""
     number, *parts = message
     marked: list[Any] = [
         part and {name + _PAGE_MARK * (name in pages): row for name, row in part.items()} for part in parts
@@ -65,7 +65,7 @@ def mark_pages(message: Probing, pages: Collection[str]) -> Probing:
 
 
 def unmark_pages(message: Probing, pages: Collection[str]) -> Probing:
-    """Reverse `mark_pages`, and drop what is only about a SYN to such a port."""
+    """Reverse `mark_pages`, and drop what is about another request to such a port."""
     number, *parts = message
     plain: list[Any] = [
         part and {name.removesuffix(_PAGE_MARK): row for name, row in part.items() if name not in pages}
@@ -87,7 +87,7 @@ def _load_row(row: list[str]) -> Row:
 
 
 def _load_symptom(row: list[Any]) -> Symptom:
-    return Symptom(parse_kind(row[0]) if row[0] else None, row[1], row[2])
+    return Symptom(parse_kind(row[0]) if row[0] else None, row[1])
 
 
 _TEXT = vol.All(str, vol.Length(max=MAX_TEXT), vol.Match(r"[ -~]*\Z"))
@@ -132,7 +132,8 @@ def dump(message: Probing) -> dict[str, object]:
 
 
 def _dump_symptom(symptom: Symptom) -> tuple[str, int, bool]:
-    return symptom.kind.value if symptom.kind else "", symptom.status, symptom.front_page_fails
+    """Version 1.4 needs the third field."""
+    return symptom.kind.value if symptom.kind else "", symptom.status, False
 
 
 def _fit(text: str) -> str:

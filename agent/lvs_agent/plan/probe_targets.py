@@ -184,8 +184,8 @@ def _plan_tcp_request(address: str, port: int, check: ClientCheck) -> Request:
         host = check["host"] or format_host(address)
         kind = PAGE if check.get("is_named") else HTTP
         request = _make_checked_request(kind, _format_head(check["verb"], check["name"], host), check)
-        if check.get("fails_open") and check["name"] != "/":
-            request["front_page"] = _format_head("GET", "/", host).hex()
+        if check.get("is_named") is False:
+            request["is_guess"] = True
         return request
     if protocol == "greeting":
         return _make_checked_request(EXCHANGE, b"", check)

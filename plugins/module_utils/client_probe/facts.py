@@ -63,10 +63,8 @@ class RequestFacts(NamedTuple):
     repeats_check: bool = False
     guesses_host: bool = False
     """The file names no virtual host, so the request has the VIP as its Host."""
-    is_optional: bool = False
-    """The service fails open, and the request is for a check's own URL."""
     guesses_page: bool = False
-    """It is for the front page of a floating IP, or for its resolver, which may admit only clients."""
+    """It is for a front page that no check requests, or for a floating resolver, which may admit only clients."""
 
 
 class Facts(NamedTuple):
@@ -114,9 +112,8 @@ def describe_request(service: Service, port: int) -> RequestFacts:
         return RequestFacts()
     if check is None or check["protocol"] != "http":
         return RequestFacts()
-    is_front_page = check["name"] == "/"
-    is_optional = check.get("fails_open", False) and not is_front_page
-    return RequestFacts(repeats_check=True, guesses_host=not check["host"], is_optional=is_optional)
+    is_guess = check.get("is_named") is False
+    return RequestFacts(repeats_check=not is_guess, guesses_host=not check["host"], guesses_page=is_guess)
 
 
 def describe_floating_request(check: ClientCheck) -> RequestFacts:
@@ -132,7 +129,7 @@ def add_agent_view(facts: Facts, view: AgentView, service: str, probe: str) -> F
         facts = facts._replace(checks=Checks.PASS if checks_pass else Checks.FAIL)
     if facts.is_from_client:
         return facts  # the rest is about the requests of directors
-    if probe in view["has_passed"]:
+    if probe in view["has_passed"] and (probe in view["pages"] or not facts.request.guesses_page):
         facts = facts._replace(history=History.PASSED if view["has_passed"][probe] else History.NEVER_PASSED)
     if probe in view["clients_connect"] and facts.clients is Clients.UNKNOWN:
         facts = facts._replace(clients=Clients.SERVED)

@@ -100,37 +100,27 @@ def _excuse_server(facts: Facts, server: ServerFacts) -> Excuse | None:
 
 
 def _excuse_rate_limit(facts: Facts) -> Excuse | None:
-    """nginx limits with status 503. A server that really is unavailable fails its check too."""
-    passes_as_check = facts.request.repeats_check and facts.checks is Checks.PASS
-    may_be_limit = facts.symptom.status == 503 and passes_as_check
-    is_limit = facts.symptom.status == 429 and not facts.symptom.front_page_fails
-    if is_limit or (may_be_limit and facts.is_partial):
+    """nginx limits with status 503. An unavailable server fails its check too, or every request for another page."""
+    may_be_limit = facts.symptom.status == 503 and facts.checks is Checks.PASS
+    is_unnamed = facts.request.repeats_check or facts.request.guesses_page
+    if facts.symptom.status == 429 or (may_be_limit and is_unnamed and facts.is_partial):
         return Excuse(f"has met a rate limit ({facts.detail})", may_hide_outage=False)
-    if may_be_limit:
+    if may_be_limit and facts.request.repeats_check:
         remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
         return Excuse(f"may have met a rate limit that its health checks use up ({facts.detail})", remedy)
     return None
 
 
-def _excuse_failing_check(facts: Facts) -> Excuse | None:
-    """With fail_open, the operator has said that this URL can fail while the site works.
-
-    Passing checks refute it, and so does a failing front page.
-    """
-    if facts.result not in (BAD_RESPONSE, TIMEOUT) or not facts.has_connected or facts.symptom.front_page_fails:
-        return None
-    if facts.request.is_optional and facts.checks is not Checks.PASS:
-        remedy = "give the service a `probe` with a page that clients use"
-        return Excuse("only repeats the failing check of a service that fails open", remedy)
-    return None
-
-
 def _excuse_unknown_page(facts: Facts) -> Excuse | None:
-    """A working HAProxy gives 503 for a site or a path that has no back end. A request that has passed refutes it."""
+    """A working HAProxy gives 503 for a site or a path that has no back end.
+
+    A request that has passed refutes it, and so do failing checks.
+    """
     if not facts.request.guesses_page or facts.result not in (BAD_RESPONSE, TIMEOUT) or _has_passed(facts):
         return None
-    if facts.has_connected and (facts.symptom.status or facts.request.guesses_host):
-        remedy = "name what clients use as `virtualhost`, `probe` or `client_port` in `track`, or admit the directors"
+    is_rejected = facts.has_connected and (facts.symptom.status or facts.request.guesses_host)
+    if is_rejected and facts.checks is not Checks.FAIL:
+        remedy = "name what clients use as `virtualhost`, `probe` or a track's `client_port`, or admit the directors"
         return Excuse(f"has never been served, and its request may not be a client's ({facts.detail})", remedy)
     return None
 
@@ -177,7 +167,6 @@ _RULES = (
     _excuse_master_firewall,
     _excuse_connecting_clients,
     _excuse_servers,
-    _excuse_failing_check,
     _excuse_unknown_page,
     _excuse_unknown_site,
     _excuse_rate_limit,

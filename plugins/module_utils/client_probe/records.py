@@ -21,7 +21,7 @@ SERVED, REFUSED, TIMEOUT, BAD_RESPONSE, NO_MASTER = "served", "refused", "timeou
 NOT_MEASURED = "not-measured"
 """The result of a request that failed for a reason on the sending host."""
 NO_RESPONSE, PORT_CLOSED, ICMP_ERROR = "no response", "connection refused", "rejected by ICMP"
-HTTP_STATUS, FRONT_PAGE_FAILS = "HTTP status", ", and the front page fails too"
+HTTP_STATUS = "HTTP status"
 """Parts of a request's detail."""
 _KINDS = {
     REFUSED: FailureKind.REFUSED,
@@ -42,8 +42,8 @@ class _RequestOptions(TypedDict, total=False):
     """The status REFUSED counts as a failure."""
     may_be_slow: bool
     """Servers that are too slow for their checks still get clients."""
-    front_page: str
-    """The payload for `/`, if the request's own URL may fail while the site works."""
+    is_guess: bool
+    """It is for a front page that no check requests. The checks may use up a rate limit that it meets."""
 
 
 class Request(_RequestOptions):
@@ -107,7 +107,6 @@ class Symptom(NamedTuple):
     """None if all requests were served, or if no host has the VIP."""
     status: int = 0
     """An HTTP status that was not expected."""
-    front_page_fails: bool = False
 
     @property
     def has_connected(self) -> bool:
@@ -127,8 +126,7 @@ class _MeasurementOptions(TypedDict, total=False):
     """The HTTP status of the round before, if that may have met a rate limit."""
     kind: str
     status: int
-    front_page_fails: bool
-    """These three are the fields of Symptom, where they have a value."""
+    """These two are the fields of Symptom, where they have a value."""
 
 
 class Measurement(_MeasurementOptions):
@@ -181,7 +179,7 @@ def summarize(target: Target, source: str, outcomes: Sequence[Outcome]) -> Measu
 def read_symptom(measurement: Measurement) -> Symptom:
     """Return how the requests of a measurement have failed."""
     kind = FailureKind(measurement["kind"]) if "kind" in measurement else None
-    return Symptom(kind, measurement.get("status", 0), measurement.get("front_page_fails", False))
+    return Symptom(kind, measurement.get("status", 0))
 
 
 def skip(target: Target, reason: str) -> Measurement:

@@ -15,7 +15,6 @@ from .dialogue import Dialogue
 from .position import PositionError
 from .records import (
     BAD_RESPONSE,
-    FRONT_PAGE_FAILS,
     NO_MASTER,
     NOT_MEASURED,
     SERVED,
@@ -127,26 +126,7 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
                 failed.append(index)
-    _try_front_pages(targets, measurements, open_transport)
     return measurements
-
-
-def _try_front_pages(targets: Sequence[Target], measurements: list[Measurement], open_transport: OpenTransport) -> None:
-    """Tell a broken site from a broken health page by one request, and add a failure to the measurement's detail."""
-    all_series = {}
-    for index, (target, measurement) in enumerate(zip(targets, measurements)):
-        payload = target["request"].get("front_page")
-        has_connected = read_symptom(measurement).has_connected
-        if payload and has_connected and measurement["result"] in (BAD_RESPONSE, TIMEOUT) and not measurement["served"]:
-            request: Request = {**target["request"], "payload": payload}
-            all_series[index] = _plan_retry({**target, "count": 1, "request": request}, measurement)
-            all_series[index].next_start = time.monotonic() + LIMITED_SPACING
-    if not all_series:
-        return
-    for index, front_page in zip(all_series, _run_round(list(all_series.values()), open_transport, TIMEOUT_OF_RETRY)):
-        if _has_failed(front_page):
-            measurements[index]["detail"] += FRONT_PAGE_FAILS
-            measurements[index]["front_page_fails"] = True
 
 
 def _has_failed(measurement: Measurement) -> bool:
@@ -176,7 +156,7 @@ def _plan_retry(target: Target, failed: Measurement) -> _Series:
     series = _Series(target, timeout, timeout, has_failed_to_connect=not symptom.has_connected)
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
-    if failed["served"] and symptom.may_be_rate_limit:
+    if symptom.may_be_rate_limit and (failed["served"] or target["request"].get("is_guess")):
         series.spacing = LIMITED_SPACING
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:

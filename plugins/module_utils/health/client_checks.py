@@ -27,7 +27,10 @@ PAGE_TIMEOUT = 6.0
 
 
 def choose_check(document: model.Document, server: model.VirtualServer, port: int) -> ClientCheck | None:
-    """Return a check that all real servers pass on the clients' port, or None. port: that of the service."""
+    """Return the request of a check that all real servers pass on the clients' port, or None. port: the service's.
+
+    A health page says little about the site, so the front page takes its place.
+    """
     common: list[ClientCheck] | None = None
     for real in server.server_blocks:
         usable = []
@@ -128,9 +131,13 @@ def _describe_check(
         described = _describe_stream(check)
     else:
         described = _describe_datagram(check)
-    if described:
-        described["timeout"] = effective.connect_timeout(server, real, check)
-    return described
+    if described is None:
+        return None
+    timeout = effective.connect_timeout(server, real, check)
+    if described["protocol"] == "http" and described["name"] != "/":
+        described.update({"verb": "GET", "name": "/", "statuses": list(_ANY_PAGE), "is_named": False})
+        timeout = max(PAGE_TIMEOUT, timeout)
+    return {**described, "timeout": timeout}
 
 
 def _describe_http(

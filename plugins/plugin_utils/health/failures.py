@@ -69,6 +69,7 @@ def collect_facts(
     if measurement["result"] == NO_MASTER:
         return facts
 
+    facts = facts._replace(request=describe_request(service, measurement["port"]))
     if masters and (view := survey.directors[masters[0]].get("agent_view")):
         probe = ServiceKey.for_endpoint(service["protocol"] or "TCP", measurement["address"], measurement["port"])
         facts = add_agent_view(facts, view, service["name"], str(probe))
@@ -96,7 +97,6 @@ def collect_facts(
 
     may_stick = any(_may_bind_to_failing_server(survey, master, measurement, service, paths) for master in masters)
     return facts._replace(
-        request=describe_request(service, measurement["port"]),
         servers=tuple(servers),
         reaches_every_server=not is_direct and reaches_every_server(service),
         has_read_all_firewalls=has_read_all,

@@ -55,6 +55,7 @@ SITES = {
     "rate-limit": limit_rate("10r/s", "burst=20 nodelay"),
     "rate-limit-without-burst": limit_rate("2r/s"),
     "rate-limit-of-a-named-site": limit_rate("2r/s")._replace(service={"virtualhost": "shop.example"}),
+    "rate-limit-with-a-health-page": limit_rate("2r/s")._replace(service={"path": "/index.html"}),
     "rate-limit-429": limit_rate("2r/s", "; limit_req_status 429"),
     "allow-list-in-nginx": Site(f"allow {CLIENT}; deny all;"),
     "allow-list": Site(rule=DROP_OTHERS),

@@ -22,7 +22,7 @@ def with_check(check, protocol="TCP", **settings):
     [
         (router() + service(), "handshake", b""),
         (router() + service(head=f"{VIP} 3306"), "half-open", b""),
-        (with_check("HTTP_GET {;url {;path /up;};virtualhost a.b;}"), "http", b"GET /up HTTP/1.1\r\nHost: a.b\r\n"),
+        (with_check("HTTP_GET {;url {;path /up;};virtualhost a.b;}"), "http", b"GET / HTTP/1.1\r\nHost: a.b\r\n"),
         (with_check("HTTP_GET {;url {;path /up;};connect_port 9000;}"), "handshake", b""),
         (with_check("HTTP_GET {;url {;path /up;};connect_ip 192.0.2.99;}"), "handshake", b""),
         (with_check("HTTP_GET {;url {;path /up;@lvs_agent method POST;};}"), "handshake", b""),

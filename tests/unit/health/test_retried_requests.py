@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import FRONT_PAGE_FAILS
 
 from .test_measured import plan
 from .test_planned_requests import with_check
@@ -44,18 +43,23 @@ def measure(monkeypatch, server, extra):
     return rounds_io.measure([target], lambda *_round: server, rounds_io.Patience())[0]
 
 
+@pytest.mark.parametrize("extra", ["", "@lvs_agent fail_open"])
 @pytest.mark.parametrize(
-    ("health", "front", "is_outage"),
-    [(503, 200, False), (503, 404, False), (None, 200, False), (502, 502, True), (None, None, True)],
+    ("health", "front", "result"),
+    [
+        (503, 200, "served"),
+        (200, 404, "served"),
+        (200, 401, "served"),
+        (200, 502, "bad-response"),
+        (200, None, "timeout"),
+    ],
 )
-def test_one_request_for_the_front_page_tells_an_outage_from_a_broken_check(monkeypatch, health, front, is_outage):
+def test_the_front_page_is_requested_in_place_of_a_health_page(monkeypatch, health, front, result, extra):
     server = Server(lambda path: front if path == "/" else health)
-    assert measure(monkeypatch, server, "@lvs_agent fail_open")["detail"].endswith(FRONT_PAGE_FAILS) == is_outage
-    assert server.paths.count("/") == 1
+    assert measure(monkeypatch, server, extra)["result"] == result
+    assert set(server.paths) == {"/"}
 
 
-@pytest.mark.parametrize(("status", "extra"), [(200, "@lvs_agent fail_open"), (503, "")])
-def test_the_front_page_is_otherwise_left_alone(monkeypatch, status, extra):
-    server = Server(lambda _path: status)
-    measure(monkeypatch, server, extra)
-    assert "/" not in server.paths
+def test_a_limit_that_a_check_has_just_used_up_lets_a_repeated_request_pass(monkeypatch):
+    server = Server(lambda _path: 503 if server.now % 1 < 0.05 else 200)
+    assert measure(monkeypatch, server, "")["served"]

@@ -30,7 +30,6 @@ from lvs_agent.peers.ability import Health
 
 CLOSED = Outcome("bad-response", "nonsense")
 ERROR, UNAVAILABLE = (Outcome("bad-response", "nonsense", status=status) for status in (500, 503))
-BROKEN_SITE = ERROR._replace(detail="the front page fails as well")
 FROZEN = Outcome("timeout", "nonsense")
 FAIL_OPEN, NAMED = "@lvs_agent fail_open", "virtualhost shop.example"
 
@@ -80,15 +79,16 @@ SITUATIONS = {
     "a rate limit with 503": Situation(False, (SERVED, UNAVAILABLE), witness_lacks="the checks"),
     "the checks use up the limit": Situation(False, (UNAVAILABLE,), keyword=NAMED, witness_lacks="the checks"),
     "the checks get 503 too": Situation(True, (UNAVAILABLE,), checks_pass=False, keyword=FAIL_OPEN),
-    "only the check's URL fails": Situation(
-        False, (ERROR,), checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks="the checks"
+    "only the health page fails": Situation(False, (SERVED,), checks_pass=False, keyword=FAIL_OPEN, path="/health"),
+    "both pages fail": Situation(True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN, path="/health"),
+    "both have always failed": Situation(
+        True, (ERROR,), False, checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks=NO_WITNESS
     ),
-    "the check's URL and the front page fail": Situation(
-        True,
-        (BROKEN_SITE,),
-        checks_pass=False,
-        keyword=FAIL_OPEN,
-        path="/health",
+    "only the health page works": Situation(True, (ERROR,), path="/health"),
+    "the proxies have lost their back ends": Situation(True, (UNAVAILABLE,), path="/health"),
+    "the proxies have none for the front page": Situation(False, (UNAVAILABLE,), False, keyword=NAMED, path="/health"),
+    "a rate limit at the front page": Situation(
+        False, (SERVED, UNAVAILABLE), path="/health", witness_lacks="the checks"
     ),
     "the front page fails": Situation(True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN),
     "fail-open to silence": Situation(True, checks_pass=False, keyword=FAIL_OPEN, path="/health"),
@@ -97,8 +97,7 @@ pytestmark = pytest.mark.parametrize("situation", SITUATIONS.values(), ids=SITUA
 
 
 def measure(targets, outcomes):
-    front_page = {"front_page_fails": BROKEN_SITE in outcomes}
-    return [{**summarize(target, "192.0.2.2/24", outcomes), **front_page} for target in targets]
+    return [summarize(target, "192.0.2.2/24", outcomes) for target in targets]
 
 
 def measure_in_play(cluster, outcomes):
