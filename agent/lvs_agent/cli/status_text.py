@@ -198,10 +198,10 @@ def _add_routers(screen: Screen, status: Status, *, verbose: bool) -> None:
     screen.add_section("Acquire", acquired)
 
     units: list[Row] = []
-    for name, group in read_units(status).items():
-        kind = {"running": GOOD, "stopped": QUIET, "failed": BAD}.get(group["state"], DOUBT)
+    for name, running in read_units(status).items():
+        kind = {"running": GOOD, "stopped": QUIET, "failed": BAD}.get(running["state"], DOUBT)
         owner = name if len(instances) > 1 else ""
-        units.append([owner, ", ".join(group["units"]), State(group["state"], kind)])
+        units.append([owner, ", ".join(running["units"]), State(running["state"], kind)])
     screen.add_section("Units", units)
 
 
