@@ -78,6 +78,16 @@ def test_a_preemption_waits_too(linked):
         cluster.run_until(lambda: d1.has_started)
 
 
+def test_a_unit_that_cannot_be_stopped_is_reported_and_does_not_keep_the_vip(monkeypatch):
+    with HostCluster(*(write(number, RUN) for number in (1, 2))) as cluster:
+        cluster.run(12)
+        d1, d2 = cluster.directors
+        monkeypatch.setattr(d1, "_stop", lambda: (0.1, 1, "data.mount did not stop: Job failed"))
+        d1.send_request("standby", seconds=600)
+        cluster.run(5)
+        assert (cluster.list_holders(), d2.units, "unit-failed" in d1.list_problems()) == ([d2], UNITS, True)
+
+
 def test_an_offer_that_nobody_takes_stops_nothing():
     with start_pair(RUN) as (cluster, d1, d2):
         d2.cut_power()
