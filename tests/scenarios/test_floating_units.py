@@ -78,14 +78,26 @@ def test_a_preemption_waits_too(linked):
         cluster.run_until(lambda: d1.has_started)
 
 
-def test_a_unit_that_cannot_be_stopped_is_reported_and_does_not_keep_the_vip(monkeypatch):
-    with HostCluster(*(write(number, RUN) for number in (1, 2))) as cluster:
+@both_ways
+@pytest.mark.parametrize("end", ["it stops", "takeover", "restart", "stop"])
+def test_no_host_starts_a_unit_that_cannot_be_stopped_until_an_operator_decides(monkeypatch, linked, end):
+    with HostCluster(*(write(number, RUN, "nopreempt", linked=linked) for number in (1, 2))) as cluster:
         cluster.run(12)
         d1, d2 = cluster.directors
         monkeypatch.setattr(d1, "_stop", lambda: (0.1, 1, "data.mount did not stop: Job failed"))
-        d1.send_request("standby", seconds=600)
-        cluster.run(5)
-        assert (cluster.list_holders(), d2.units, "unit-failed" in d1.list_problems()) == ([d2], UNITS, True)
+        assert "did not stop" in d1.request("standby", seconds=600)["error"]
+        cluster.run(20)
+        assert (cluster.list_holders(), d2.units, read_state(d1)) == ([], (), "stuck")
+        assert ("unit-failed" in d1.list_problems(), "unit-pending" in d2.list_problems()) == (True, True)
+        if end == "it stops":
+            monkeypatch.undo()
+        elif end == "takeover":
+            d1.send_request("takeover", seconds=600)
+        else:
+            getattr(d1, end)()
+        cluster.run(12)
+        holder = d1 if end == "takeover" else d2
+        assert (cluster.list_holders(), holder.units) == ([holder], UNITS)
 
 
 def test_an_offer_that_nobody_takes_stops_nothing():

@@ -31,6 +31,7 @@ class Phase(enum.Enum):
     WAITING = "waiting"  # master, while another host may still run the units
     HOLDING = "holding"  # master, with the addresses
     STOPPING = "stopping"  # still with the addresses, whatever the state
+    STUCK = "stuck"  # without the addresses, but the units did not stop, so the new master has to go on waiting
 
 
 class View(NamedTuple):
@@ -39,14 +40,18 @@ class View(NamedTuple):
     is_master: bool
     free_at: float
     is_busy: bool
+    is_stuck: bool
+    """This former master has failed to stop the units."""
 
 
 def step(phase: Phase, view: View, now: float) -> Phase:
     """Return the next phase, or the same one."""
     if phase is Phase.HOLDING:
         return phase if view.is_master else Phase.STOPPING
-    if phase is Phase.STOPPING:
-        return phase if view.is_busy else Phase.STOPPED
+    if phase is Phase.STOPPING and view.is_busy:
+        return phase
+    if phase in (Phase.STOPPING, Phase.STUCK):
+        return Phase.STUCK if view.is_stuck else Phase.STOPPED
     if not view.is_master:
         return Phase.STOPPED
     return Phase.HOLDING if phase is Phase.WAITING and now >= view.free_at else Phase.WAITING

@@ -53,6 +53,7 @@ UNIT_GRACE, CHECK_GRACE = 3.0, 30.0
 """Seconds after systemd has started the units in which they have to be seen running, and other checks have to pass."""
 JOB_TIMEOUT = 600.0
 """Seconds for starting or stopping all units. systemd gives each of them 90 by default."""
+STOP_RETRY_INTERVAL = 5.0
 _SETTINGS = acquisition.Settings(has_verify=False, timeout=math.inf, interval=math.inf, attempts=1)
 _DEMOTIONS = (Reason.UNIT_FAILED, Reason.UNIT_RESTED)
 _SUBJECT, _IDENT = "units", "\0run "
@@ -157,7 +158,7 @@ class FloatingUnits:
 
     def _remove_group(self, group: _Group) -> None:
         self._groups.remove(group)
-        for timer in ("handover", "attempt", "judge"):
+        for timer in ("handover", "attempt", "judge", "stop"):
             self._loop.cancel((timer, group))
         for call in group.postponed:
             call()
@@ -205,15 +206,17 @@ class FloatingUnits:
     def _advance(self, group: _Group, _now: float = 0.0) -> None:
         now = self._loop.now()
         is_master = any(router.machine.state is State.MASTER for router in group.routers)
+        is_backup = all(router.machine.state in (State.BACKUP, State.FAULT) for router in group.routers)
+        is_stuck = bool(group.stop_error) and is_backup and not group.is_silent and group in self._by_router.values()
         while True:
             free_at = max((group.since + handover.TIE_TIME, *group.rivals.values()))
             is_busy = group.job is not None
-            phase = handover.step(group.phase, handover.View(is_master, free_at, is_busy), now)
+            phase = handover.step(group.phase, handover.View(is_master, free_at, is_busy, is_stuck), now)
             if phase is group.phase:
                 break
             self._enter(group, phase, is_master=is_master)
         due = free_at if phase is Phase.WAITING else None
-        if phase is Phase.STOPPING and not group.is_silent:
+        if phase in (Phase.STOPPING, Phase.STUCK) and not group.is_silent:
             self._signal(group, handover.STOPPING)
             due = now + min(router.machine.settings.advert_int for router in group.routers) / 2
         self._loop.wake(("handover", group), due, functools.partial(self._advance, group))
@@ -261,7 +264,7 @@ class FloatingUnits:
                 self._ports.start(Job((), cancels=group.job[0]))
             return
         group.job = (f"{_IDENT}{next(self._numbers)}", verb)
-        if verb == "start" or not group.is_silent:
+        if verb == "start" or not (group.is_silent or group.phase is Phase.STUCK):
             log.info("(%s) %ss %s", group.name, verb, ", ".join(group.units))
         call = functools.partial(_COMMANDS[verb], group.units, self._permits)
         argv = (verb, *group.units)
@@ -289,16 +292,22 @@ class FloatingUnits:
         if following:
             self._run(group, following)
         elif verb == "stop":
-            if failure:
+            if failure and failure != group.stop_error:
                 log.error("(%s) %s", group.name, failure)
             group.stop_error = failure
             self._advance(group)
+            retry = functools.partial(self._retry_stop, group)
+            self._loop.wake(("stop", group), self._loop.now() + STOP_RETRY_INTERVAL if failure else None, retry)
         elif failure:
             self._fail(group, failure)
         else:
             group.started_at = self._loop.now()
             self._list_unasked()
             self._judge(group)
+
+    def _retry_stop(self, group: _Group, _now: float) -> None:
+        if group.phase is Phase.STUCK:
+            self._run(group, "stop")
 
     # failures
 
@@ -422,7 +431,11 @@ class FloatingUnits:
         """One problem for each group whose units do not serve on its master, or that is demoted."""
         for group in self._groups:
             name, state, units = group.name, _describe_state(group), ", ".join(group.units)
-            if group.stop_error and group.phase is not Phase.HOLDING:
+            if group.phase is Phase.STUCK:
+                text = f"({name}) {group.stop_error}; no other host serves meanwhile"
+                remedy = "let it stop; or serve here again by `lvs-agent takeover`; or give up by `lvs-agent restart`"
+                yield make_finding("unit-failed", name, text, remedy)
+            elif group.stop_error and group.phase is not Phase.HOLDING:
                 yield make_finding("unit-failed", name, f"({name}) {group.stop_error}")
             elif state == "failed" or (state == "starting" and group.acquisition.failures):
                 yield make_finding("unit-failed", name, f"({name}) is MASTER, and {group.error}; it tries again")

@@ -140,7 +140,7 @@ class VirtualRouter:
     def follow_phase(self, phase: Phase | None) -> None:
         """Make up for the effects that `execute` has held back."""
         was_holder, self.phase = self.is_holder, phase
-        while self._unwanted and phase in (None, Phase.STOPPED):
+        while self._unwanted and phase in (None, Phase.STOPPED, Phase.STUCK):
             self._remove(self._unwanted.pop())
         if self.is_holder and not was_holder:
             settings = self.plan.settings

@@ -308,6 +308,8 @@ class Mastership:
             return ""
         if self.mastership_requests.get(name, ("", 0.0))[0] != kind:
             return _REPLACED
+        if self.ports.routers[name].phase is Phase.STUCK:
+            return "its units did not stop, so no other host serves; `lvs-agent takeover` resumes the service here"
         if kind == "takeover":
             return "" if router.state is State.MASTER else "it did not become MASTER; the log says why"
         if name not in self._leaving:
