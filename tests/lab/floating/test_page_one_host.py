@@ -104,7 +104,7 @@ class Pair:
     def count_idle_lines(self):
         """Return the lines that both hosts log in a minute, without those of this test's logins."""
         time.sleep(10)  # the engines repeat their announcements after 5 s, and log that
-        self.on_both("journalctl -n 0 --cursor-file /run/cursor; journalctl -n 1 --cursor-file /run/cursor")
+        self.on_both("rm -f /run/cursor; journalctl -n 1 --cursor-file /run/cursor")
         time.sleep(60)
         lines = "\n".join(self.on_both("journalctl -q --cursor-file /run/cursor | grep -v sshd || :")).split("\n")
         count = len(list(filter(None, lines)))
