@@ -269,7 +269,8 @@ def expect_priority(reasons) -> int:
     others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}
     if not others:
         return 150
-    return min({Reason.ACQUIRE_RESTED: 2, Reason.READ_ONLY: 3}.get(reason, 1) for reason in others)
+    raised = {Reason.ACQUIRE_RESTED: 2, Reason.UNIT_RESTED: 2, Reason.READ_ONLY: 3}
+    return min(raised.get(reason, 1) for reason in others)
 
 
 @pytest.mark.parametrize("is_alone", [True, False])
