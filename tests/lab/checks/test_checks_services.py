@@ -263,7 +263,7 @@ def test_tls_compliant_ends_tls_with_a_good_bye(
         except ssl.SSLWantReadError:
             pass
         request, outcome = talk.received(outgoing.read())
-    assert outcome == Outcome(True, "hi")
+    assert (outcome._replace(expiry=None), outcome.expiry.has_failed) == (Outcome(True, "hi"), False)
     incoming.write(request)
     if compliant:
         assert side.read(100) == b""
