@@ -76,7 +76,7 @@ def test_an_outage_of_five_services_is_one_error_with_the_cause_and_remedy_of_th
 def test_servers_without_the_vip_are_one_error():
     cluster = make_cluster(PORTS)
     for host in ("r1", "r2"):
-        for port, path in zip(PORTS, cluster.reports[host]["paths"]["default"], strict=True):
+        for port, path in zip(PORTS, cluster.reports[host]["paths"]["default"]):
             path["address"] = f"{ADDRESSES[host]}:{port}"
             path["findings"] = [make_finding("address-missing", "", f"it does not have the VIP {VIP}")]
     (problem,) = judge_cluster(cluster.survey()).render_problems()

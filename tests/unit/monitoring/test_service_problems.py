@@ -30,7 +30,7 @@ def server(number, port, result=UP, *, drained=False, held=False):
 def make_status(list_servers, ports=PORTS):
     services = [
         {"name": name, "quorum_up": True, "sorry_server": None, "servers": list_servers(port)}
-        for name, port in zip(NAMES, ports, strict=False)
+        for name, port in zip(NAMES, ports)
     ]
     return {"config": {"last_refusal": []}, "processes": {}, "checker": {"kernel": "ok", "services": services}}
 
