@@ -17,6 +17,7 @@ NOT_STARTED_TEXT = "could not be started"
 """The `last` of a tracked script whose program is gone or not executable."""
 LEFT_OUT = "left out"
 """The `state` of a tracked script that could not be run when the file was loaded."""
+READ_ONLY_TEXT = "its database is read-only"
 REPLICA_TEXT = "its database is a standby"
 """The `obstacle` of a director that has no fault, and waits for the promotion of its database."""
 

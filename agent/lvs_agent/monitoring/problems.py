@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names, list_status_rows
-from ansible_collections.lvs.cluster.plugins.module_utils.status_types import REPLICA_TEXT
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import READ_ONLY_TEXT, REPLICA_TEXT
 
 from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
 from . import service_problems, status_tracking
@@ -142,7 +142,7 @@ def _of_link(status: Status) -> Iterator[Finding]:
             text = f"the director {name} has other virtual services: connections are not handed over"
             yield make_finding("director-differs", name, text)
         is_unable = director.get("state") in ("BACKUP", "FAULT") and not director["can_take_over"]
-        if is_unable and director["obstacle"] != REPLICA_TEXT and not director["returning"]:
+        if is_unable and director["obstacle"] not in (REPLICA_TEXT, READ_ONLY_TEXT) and not director["returning"]:
             title = f"{director['host']} ({name})" if director["host"] else name
             yield make_finding("no-backup", name, f"the director {title} cannot take over: {director['obstacle']}")
         if director["answers"] and director.get("other_revision_seconds", 0) > 300:  # longer than a play takes

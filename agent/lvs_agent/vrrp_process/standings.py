@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import URL_QUERY
-from ansible_collections.lvs.cluster.plugins.module_utils.status_types import REPLICA_TEXT
+from ansible_collections.lvs.cluster.plugins.module_utils.status_types import READ_ONLY_TEXT, REPLICA_TEXT
 
 from ..fault_cause import CauseKind
 from ..ipc import messages
@@ -88,7 +88,7 @@ def _list_troubles(
     for reason, text in arbiter.list_reasons(instance.plan.name).items():
         is_told = reason is Reason.TRACKED_FAILS and named
         if RULES[reason].condition not in (Condition.NONE, Condition.TAKEOVER) and not is_told:
-            yield text
+            yield READ_ONLY_TEXT if reason is Reason.READ_ONLY else text
 
 
 def _has_lost_role(instance: VirtualRouter) -> bool:
