@@ -86,7 +86,7 @@ def _list_troubles(
             yield REPLICA_TEXT if (each.kind, each.name) in standbys else f"{each.kind} {each.name} fails{result}"
     yield from (str(cause) for cause in instance.causes if str(cause) not in named)
     for reason, text in arbiter.list_reasons(instance.plan.name).items():
-        is_told = reason is Reason.TRACKED_FAILS and named
+        is_told = reason in (Reason.TRACKED_FAILS, Reason.READ_ONLY) and named
         if RULES[reason].condition not in (Condition.NONE, Condition.TAKEOVER) and not is_told:
             yield READ_ONLY_TEXT if reason is Reason.READ_ONLY else text
 
