@@ -5,6 +5,7 @@
 import pytest
 
 from lvs_agent.checks.outcome import MISDIRECTED, Outcome
+from lvs_agent.checks.protocols.http import evaluate_response
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import moves
 from lvs_agent.tracker_process import child as tracker
@@ -32,12 +33,9 @@ def _pages(monkeypatch):
         host = next(others, host)
         if host.page_status == HANGS:
             return check.endpoint.timeout, Outcome(False, "timeout", kind=FailureKind.SILENT)
-        is_expected = any(low <= host.page_status <= high for low, high in url.status_codes)
         if host.page_status == MISDIRECTED:
-            is_expected = False  # as a TLS alert
-        return RESPONSE_TIME, Outcome(
-            is_expected, f"status {host.page_status}", status=host.page_status * (not is_expected)
-        )
+            return RESPONSE_TIME, Outcome(False, "a TLS alert", status=MISDIRECTED)
+        return RESPONSE_TIME, evaluate_response(url, host.page_status, "", b"")
 
     monkeypatch.setattr(
         tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
@@ -54,6 +52,8 @@ def list_critical(host):
     [
         (HEALTH, 503, 15),
         (HEALTH, HANGS, 52),
+        (HEALTH, 403, 17),
+        (HEALTH, 404, 17),
         (NAMED, 404, 15),
         ("80", 502, 15),
         ("{port: 8404, path: /health, client_port: 443}", 503, 15),
@@ -102,10 +102,40 @@ def test_a_master_that_has_never_served_the_page_yields_to_a_host_that_does(monk
 
 def test_a_backup_whose_application_starts_only_with_the_vip_raises_nothing(monkeypatch):
     monkeypatch.setattr(Host, "page_status", 502)
-    with start() as (site, master, backup):
+    with start(notify_master="/bin/true") as (site, master, backup):
         master.page_status = 200
         site.run(40)
         assert master.list_problems() == backup.list_problems() == []
+
+
+def test_a_backup_that_has_never_served_the_page_is_reported_and_gets_no_vip(monkeypatch):
+    monkeypatch.setattr(Host, "page_status", 502)
+    with start() as (site, master, backup):
+        master.page_status = 200
+        site.run(20)
+        assert "HTTP status code 502" in str(backup.read_status()["problems"])
+        master.page_status = 502
+        site.run(30)
+        assert site.list_masters() == []
+
+
+def test_a_page_that_all_hosts_have_given_up_is_forgotten():
+    """A host that is installed anew shows the web server's welcome page, where the site has none."""
+    with start() as (site, master, backup):
+        master.page_status = backup.page_status = 404
+        site.run(30)
+        backup.page_status = 200
+        site.run(30)
+        assert site.list_masters() == master.list_problems() == backup.list_problems() == []
+
+
+def test_a_new_tracker_knows_that_the_host_has_lost_its_page():
+    with start() as (site, master, backup):
+        master.page_status = 404
+        master.kill("tracker")
+        site.await_holder(backup)
+        site.run(30)
+        assert "404, but the site on" in str(master.read_status()["problems"])
 
 
 def test_a_rate_limit_moves_nothing_until_no_request_gets_through():

@@ -141,6 +141,8 @@ class TrackCheck:
     primary_timeout: float | None = None
     """Only with one_primary."""
     has_same_data: bool = False
+    may_start_with_vip: bool = False
+    """An instance that tracks it starts a unit or runs a script when it becomes master."""
 
     def find_rise(self, condition: Condition) -> int:
         """Return the successes that take about as long for this condition as `rise` does at the usual interval."""
@@ -194,6 +196,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             _list_places(document, block),
             effective.primary_timeout(block) if block.one_primary else None,
             bool(block.same_data),
+            _may_start_with_vip(document, block),
         )
         for block in track_check.list_tracked_checks(document)
     }
@@ -222,10 +225,21 @@ def unsupported(document: model.Document) -> Iterator[str]:
             yield from (f"vrrp_track_check {block.name}: {text}" for text in unsupported_settings(real, check))
 
 
+def _list_instances(document: model.Document, block: model.VrrpTrackCheck) -> list[model.VrrpInstance]:
+    return [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
+
+
+def _may_start_with_vip(document: model.Document, block: model.VrrpTrackCheck) -> bool:
+    instances = _list_instances(document, block)
+    groups = [group for group in document.vrrp_sync_groups if any(one.name in (group.group or ()) for one in instances)]
+    has_script = any(one.notify_master or one.notify for one in instances)
+    return has_script or any(one.run for one in instances) or any(one.notify_master or one.notify for one in groups)
+
+
 def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Places:
     if any(getattr(check, "connect_ip", None) for check in block.checks):
         return NO_PLACES
-    instances = [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
+    instances = _list_instances(document, block)
     lines = [line for one in instances for line in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
     port = block.client_port or 0
     # Statistics and the agents of databases have high ports. A wrong guess must not make all hosts fail closed.

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
 from ..checks import certificates_io
-from ..checks.outcome import MISDIRECTED, Outcome
 from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.runner_io import Runner
 from ..checks.transports import DatagramCheck
@@ -30,6 +29,7 @@ from ..plan.track_checks import ClientCondition, NetworkCondition, QuorumConditi
 from ..system.addresses_io import list_addresses
 from ..vrrp.fitness import Grade, dump_grade, load_grade
 from . import binding
+from .front_page import judge_response
 from .rests import Rests
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
 from .verdicts import Verdicts, identify_condition
@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
     from ..checks.endpoint import Endpoint
+    from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
@@ -45,7 +46,7 @@ if TYPE_CHECKING:
 
 WITHOUT_FLOOR = "\0without floor"
 """Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""
-GRADES, BINDINGS = "\0grades", "\0bindings"
+GRADES, BINDINGS, PAGES = "\0grades", "\0bindings", "\0pages"
 """The subjects in the memory that hold these for all conditions."""
 
 
@@ -105,6 +106,8 @@ class Tracker:
         self._loop, self._send = loop, send
         grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
         self._carried_bindings = self._memory.take(BINDINGS, _parse_bindings) or {}
+        self._had_page: set[str] = self._memory.take(PAGES, set) or set()
+        """The names of the checks whose site has had a page at / on this host."""
         recalled = self._memory.recall(bool)
         self._verdicts = Verdicts({**carried, **recalled}, grades)
         self._without_floor = Verdicts(
@@ -118,8 +121,8 @@ class Tracker:
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
-        self._comparisons: dict[CheckKey, CheckKey] = {}
-        """The requests to partners that run now, each with the client's request that has never passed here."""
+        self._comparisons: dict[tuple[str, ClientCondition], dict[str, Outcome]] = {}
+        """The client's requests that now also go to the partners, each with their last outcomes."""
         self._reported: messages.TrackedChecks | None = None
 
     def configure(self, document: model.Document) -> None:
@@ -132,6 +135,7 @@ class Tracker:
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
         self._comparisons.clear()
+        self._had_page &= self._plans.keys()
         self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
@@ -157,7 +161,7 @@ class Tracker:
         ]
         self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
         self._rests.end_all()
-        keys += self._comparisons
+        keys += [CheckKey(name, partner) for name, own in self._comparisons for partner in own.partners]
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
     def status(self) -> dict[str, object]:
@@ -218,18 +222,11 @@ class Tracker:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
         if key.condition not in self._plans[key.service].conditions:
-            if attempted.ok and (own := self._comparisons.get(key)):
-                self._verdicts.prolong_success(own.service, own.condition, self._loop.now())
+            self._on_partner_attempt(key, attempted)
             return
         outcome = self._follow_binding(key, attempted)
         if isinstance(key.condition, ClientCondition) and outcome is not None:
-            if outcome.status == MISDIRECTED and not key.condition.is_named:
-                outcome = Outcome(True, "not served without the site's name")
-            may_have_no_page = not key.condition.is_named and not self._verdicts.has_passed(key.service, key.condition)
-            is_known = key.condition.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED
-            self._compare(key.subject, key.condition.partners if may_have_no_page and not outcome.ok else ())
-            if not attempted.ok and (may_have_no_page or is_known):
-                return
+            outcome = self._judge_client_request(key.service, key.condition, attempted, outcome)
         if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
             self._record(key.service, key.condition, "not asked, because the port is closed", success=True)
@@ -249,19 +246,46 @@ class Tracker:
                 pause = self._plans[key.service].find_pause(key.condition)
                 self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
 
-    def _compare(self, own: CheckKey, partners: tuple[NetworkCondition, ...]) -> None:
-        """Ask these partners for a page that has never passed here, for as long as this host has the VIP.
+    def _on_partner_attempt(self, key: CheckKey, outcome: Outcome) -> None:
+        for (name, own), outcomes in self._comparisons.items():
+            if name == key.service:
+                outcomes[key.server] = outcome
+                if outcome.ok and not self._verdicts.has_passed(name, own):
+                    self._verdicts.prolong_success(name, own, self._loop.now())
 
-        Otherwise a host that has been broken since its start would keep the VIP beside one that works. A backup does
-        not ask, because its application may only start with the VIP.
-        """
-        wanted = {key: each for key, each in self._comparisons.items() if each != own}
+    def _judge_client_request(
+        self, name: str, own: ClientCondition, attempted: Outcome, outcome: Outcome
+    ) -> Outcome | None:
+        """Return the outcome that counts. outcome: the attempt's, or what the application's sockets show instead."""
+        if own.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED:
+            return None
+        if own.is_named:
+            return outcome
+        has_passed = self._verdicts.has_passed(name, own)
+        if outcome.ok and not attempted.ok:
+            return outcome if has_passed else None
+        partners = self._comparisons.get((name, own), {})
+        judgement = judge_response(outcome, partners, has_passed=has_passed, had_page=name in self._had_page)
+        self._had_page = self._had_page | {name} if judgement.had_page else self._had_page - {name}
+        self._compare(name, own, is_wanted=judgement.asks_partners and self._should_serve(name))
+        return judgement.outcome
+
+    def _compare(self, name: str, own: ClientCondition, *, is_wanted: bool) -> None:
+        """Begin or end the same request to the partners."""
+        if is_wanted == ((name, own) in self._comparisons):
+            return
+        if is_wanted:
+            self._comparisons[name, own] = {}
+        else:
+            del self._comparisons[name, own]
+        self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
+
+    def _should_serve(self, name: str) -> bool:
+        """A backup need not serve the site if a part of it may only start with the VIP."""
+        plan = self._plans[name]
         with contextlib.suppress(OSError):
-            if partners and not list_addresses().keys().isdisjoint(self._plans[own.service].places.vips):
-                wanted.update({CheckKey(own.service, partner): own for partner in partners})
-        if wanted != self._comparisons:
-            self._comparisons = wanted
-            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
+            return not plan.may_start_with_vip or not list_addresses().keys().isdisjoint(plan.places.vips)
+        return False
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
@@ -325,6 +349,7 @@ class Tracker:
             for key, known in self._bindings.items()
         }
         self._memory.keep(BINDINGS, bindings)
+        self._memory.keep(PAGES, sorted(self._had_page))
 
 
 def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
