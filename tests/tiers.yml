@@ -96,7 +96,7 @@ parts:
     title: a floating IP on whole hosts
     paths: [tests/lab/floating]
     lane: hosts
-    alone: [test_page_one_host.py, test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
+    alone: [test_recipe_soak.py, test_recipe_times.py, test_soak_on_hosts.py]
     needs: [hosts]
     setup: [venv, image, deb, onehost, newkernel, chromium]
     prints_measurements: true

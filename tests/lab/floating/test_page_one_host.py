@@ -166,7 +166,8 @@ def test_a_recipe_serves_on_one_host_through_all_events(user, name):
         before = cluster.ssh(pair.holder, started).stdout
 
         def change(holder):
-            assert all(changes(deploy(user, name, "garp_master_refresh: 600"))[host] for host in OTHER)
+            changed = changes(deploy(user, name, "garp_master_refresh: 600"))
+            assert all(changed[host] for host in OTHER)
             cluster.ssh(holder, "lvs-agent restart")
             cluster.ssh(OTHER[holder], f"systemctl restart {unit}")  # as the upgrade of its package would
 
