@@ -30,8 +30,10 @@ if TYPE_CHECKING:
 FIRST_TIMEOUT, TIMEOUT_OF_RETRY, MAX_TIMEOUT = 1.0, 4.0, 15.0
 """Seconds for one request. A retry waits as long as the service's check, within these bounds."""
 RETRANSMIT_INTERVAL, POLL_INTERVAL = 0.5, 0.02
-RETRY_SPACING, LIMITED_SPACING = 0.15, 1.1
-"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status."""
+RETRY_SPACING, LIMITED_SPACING = 0.15, 1.15
+"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status.
+The sender's health checks use up a part of each second at such a limit. With the second value, three requests to one of
+two or three servers fall into both halves of that second."""
 REMOVAL_TIME = 15.0
 """Seconds that the master's health checks get to take out a server that has just failed."""
 BATCH_SIZE = 32
