@@ -5,7 +5,7 @@
     python tests/bench/floating_matrix.py --faults dies,standby --rounds 3
 
 Each fault gets new hosts in namespaces, for both engines at the same time. It needs root, and no ip_vs.
-`make bench BENCH="--update floating"` runs all faults, and writes their table into docs/benchmarks.md.
+`make bench BENCH="--update floating"` runs all faults, and writes their table into results.md.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """How long requests take with wrr and wlc, each with and without agent_check, before three servers of equal weight of
 which one has a third of the others' speed.
 
-    python tests/bench/load_feedback.py [--settling 80] [--seconds 150] [--picture docs/_static/load-times.svg]
+    python tests/bench/load_feedback.py [--settling 80] [--seconds 150] [--picture tests/bench/load-times.svg]
 
 One guest with real ip_vs, DR, the agent and an lvs-load-agent for each server. The four kinds are four ports of the same
 servers and get the same requests at the same moments. A server's processor is simulated, so that the guest's own one

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure each section that has no result yet, and renew the tables and the chart of docs/benchmarks.md.
+"""Measure each section that has no result yet, and renew the tables and the chart of tests/bench/results.md.
 
     make bench [BENCH="OPTION... SECTION..."]
 
@@ -35,7 +35,7 @@ def parse_options(words: list[str]) -> argparse.Namespace:
         "sections", nargs="*", help="measure only these, even if they have a result:\n" + " ".join(names)
     )
     parser.add_argument("--fresh", action="store_true", help="discard all kept results first")
-    parser.add_argument("--quick", action="store_true", help="tiny sizes, to see that it works; never writes to docs")
+    parser.add_argument("--quick", action="store_true", help="tiny sizes, to see that it works; never published")
     parser.add_argument("--write", action="store_true", help="measure nothing; write the page as it is, gaps named")
     parser.add_argument("--update", action="store_true", help="renew only the named sections of the published page")
     parser.add_argument("--stored", action="store_true", help="with --update: take fault_matrix.py's stored results")
@@ -67,7 +67,7 @@ def measure(section: Section, command: str, setting: runs.Setting, folder: Path)
 
 
 def write_page(text: str, folder: Path) -> None:
-    (folder / page.CHART).parent.mkdir(parents=True, exist_ok=True)
+    folder.mkdir(parents=True, exist_ok=True)
     (folder / page.CHART).write_text(chart.draw(page.read_headlines(text)))
     (folder / page.NAME).write_text(text)
     print(f"written: {folder / page.NAME}")
@@ -79,7 +79,7 @@ def print_missed_targets(results: page.Results) -> None:
             print(f"missed: {target.what}: {target.value:.3g}, target {target.limit:g} {target.unit}")
 
 
-def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path, docs: Path) -> int:
+def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path, published: Path) -> int:
     """A section that was measured on a busy machine says so."""
     results = {}
     for section in SECTIONS:
@@ -91,7 +91,7 @@ def update_page(options: argparse.Namespace, setting: runs.Setting, folder: Path
         if options.stored:  # the present load says nothing about them, and their rows name the guest's stalls
             result = replace(result, command=section.command, other_load=0.0)
         results[section.name] = result
-    write_page(page.renew_sections((docs / page.NAME).read_text(), results), docs)
+    write_page(page.renew_sections((published / page.NAME).read_text(), results), published)
     return 0
 
 
@@ -99,8 +99,9 @@ def main(words: list[str], root: Path = runs.ROOT) -> int:
     options, setting = parse_options(words), runs.read_setting()
     folder = root / ".cache" / "bench" / ("quick" if options.quick else "full")
     folder.mkdir(parents=True, exist_ok=True)
+    published = root / page.FOLDER
     if options.update:
-        return update_page(options, setting, folder, root / "docs")
+        return update_page(options, setting, folder, published)
     for path in list(folder.glob("*.json")) if options.fresh else ():
         path.unlink()
     commands = {one.name: f"{one.command} {one.quick if options.quick else ''}".strip() for one in SECTIONS}
@@ -118,8 +119,8 @@ def main(words: list[str], root: Path = runs.ROOT) -> int:
     lacking = list_lacking()
     is_published = not options.quick and (not lacking or (options.write and any(results.values())))
     print_missed_targets(results)
-    text = page.renew_sections((root / "docs" / page.NAME).read_text(), results)
-    write_page(page.renew_machine(text, results), root / "docs" if is_published else root / "build" / "bench")
+    text = page.renew_sections((published / page.NAME).read_text(), results)
+    write_page(page.renew_machine(text, results), published if is_published else root / "build" / "bench")
     if lacking:
         print(f"without a result{'' if options.quick else ' from a quiet machine'}: {' '.join(lacking)}")
     return int(any(name in lacking for name in names) or not any(results.values()))

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renews the figures in docs/benchmarks.md, and leaves its text alone. Pure.
+"""Renews the figures in tests/bench/results.md, and leaves its text alone. Pure.
 
 A *place* is what stands between the lines `<!-- NAME -->` and `<!-- end -->`. NAME is that of a section, or `headlines`
 or `machine`.
@@ -18,7 +18,7 @@ from .figures import Headline, format_number
 if TYPE_CHECKING:
     from .runs import Result
 
-NAME, CHART = "benchmarks.md", "_static/benchmarks.svg"
+FOLDER, NAME, CHART = "tests/bench", "results.md", "benchmarks.svg"
 PLACE = re.compile(r"^<!-- ([a-z-]+) -->$.*?^<!-- end -->$", re.MULTILINE | re.DOTALL)
 _HEADING = re.compile(r"^#+ (.*)$", re.MULTILINE)
 _HEADLINE = re.compile(r"^\| \[(.*)\]\((#.*)\) \| (\S+) (.*) \| (\S+) \4(?: \((.*)\))? \|.*\|$", re.MULTILINE)

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 MAX_MINUTES = 65
-"""For all together. What does not fit belongs under "Long tests" in docs/benchmarks.md."""
+"""For all together. What does not fit is run by hand, and ../results.md names its command."""
 
 
 class Section(NamedTuple):

@@ -20,14 +20,14 @@ from bench.report import chart, figures, page, runs  # noqa: E402
 from bench.report.figures import Headline, Target  # noqa: E402
 from bench.report.sections import MAX_MINUTES, SECTIONS, Section  # noqa: E402
 
-TEXT = ROOT / "docs" / page.NAME
+TEXT = ROOT / page.FOLDER / page.NAME
 SMALL_TEXT = """# Benchmarks
 <!-- headlines -->
 <!-- end -->
 <!-- machine -->
 <!-- end -->
 ## The first
-[a page](howto/sizing.md)
+[a page](../../docs/scale-out.md)
 <!-- one -->
 <!-- end -->
 ## The second
@@ -56,8 +56,8 @@ def bench(tmp_path, monkeypatch):
         return report.main(list(words), tmp_path), (tmp_path / "ran").read_text().split()
 
     state = SimpleNamespace(run=run, load=0.0, setting=runs.Setting("a machine", "Linux", "1"))
-    state.page = tmp_path / "docs" / "benchmarks.md"
-    state.page.parent.mkdir()
+    state.page = tmp_path / "tests" / "bench" / "results.md"
+    state.page.parent.mkdir(parents=True)
     state.page.write_text(SMALL_TEXT)
     (tmp_path / "program.py").write_text(PROGRAM)
     sections = (Section("one", 60, "program.py one 1.5", "9"), Section("two", 60, "program.py two 1.5004", "9"))
@@ -76,7 +76,7 @@ def test_the_page_has_tables_and_headlines_and_the_run_names_misses(bench, capsy
         "`program.py two 1.5004`:\n\n| engine | ms |\n| --- | --- |\n| two | 3 |\n",
         "| [one pause](#the-first) | 3 ms | 600 ms | 0.005 |",
         "| machine | a machine |",
-        "[a page](howto/sizing.md)",
+        "[a page](../../docs/scale-out.md)",
     ):
         assert part in text
     assert "round 1" not in text
@@ -179,6 +179,16 @@ def test_each_figure_has_a_bar(ours, theirs, lengths):
 def test_the_published_chart_and_summary_agree_with_the_generator():
     assert page.renew_sections(TEXT.read_text(), {}) == TEXT.read_text()
     assert (TEXT.parent / page.CHART).read_text() == chart.draw(page.read_headlines(TEXT.read_text()))
+
+
+def test_the_manual_quotes_the_present_headlines():
+    """Its rows are written by hand. Those that are named as a headline must follow when that is measured again."""
+    rows = re.findall(r"^\| (.*?) \| (.*?) \| (.*?) \|$", (ROOT / "docs" / "benchmarks.md").read_text(), re.MULTILINE)
+    quoted = {what: [ours, theirs] for what, ours, theirs in rows}
+    headlines = [one for one in page.read_headlines(TEXT.read_text()) if one.what in quoted]
+    assert len(headlines) >= 6
+    for what, ours, theirs, unit, _other in headlines:
+        assert quoted[what] == [f"{figures.format_number(value)} {unit}" for value in (ours, theirs)], what
 
 
 def test_each_section_has_its_program_and_its_place_and_all_fit_the_time():
