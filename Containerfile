@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# lvs-agent in a container: docs/howto/install.md. BASE is any Debian or Ubuntu with Python 3.9 or newer.
+# lvs-agent in a container: docs/install.md. BASE is any Debian or Ubuntu with Python 3.9 or newer.
 ARG BASE=docker.io/library/debian:12-slim
 
 FROM ${BASE} AS runtime

@@ -159,7 +159,7 @@ docs:                  # the documentation site, in build/docs; warnings are err
 	@tools/setup venv
 	@tools/docs
 
-deb:                   # the Debian packages of the agent, in build/ (docs/howto/install.md)
+deb:                   # the Debian packages of the agent, in build/ (docs/install.md)
 	@tools/build-deb
 
 build/lvs-agent:       # a script that runs the agent from this checkout

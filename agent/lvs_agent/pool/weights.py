@@ -6,7 +6,7 @@ Adjusts a server's share of its weight to its agent's answers, damped so that lo
 
 The file sets the full weight. An agent can only lower it, and below the floor only with the answer `drain`. An answer
 takes at least one interval plus the length of the connections to change the load, so each answer moves the share only
-part of the way; docs/howto/load.md has the simulation.
+part of the way; docs/internals/balancing.md has the simulation.
 
 Slow start: the weight of a recovered server grows from a small share to the full value. Pure; times in seconds.
 """

@@ -3,7 +3,7 @@
 """Declares every reason for which a virtual router has another priority than its file and its tracking give it. Pure.
 
 `RULES` has their order, and `decide` applies it. A new reason needs a member of `Reason`, its rule, and a detector that
-adds and removes it (vrrp_process/arbiter.py). docs/failover.md describes them for operators.
+adds and removes it (vrrp_process/arbiter.py). docs/internals/mastership.md describes them.
 """
 
 from __future__ import annotations

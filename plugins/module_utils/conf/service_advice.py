@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds valid settings of a service that lose clients in an ordinary fault.
 
-The evidence is the fault matrix of docs/benchmarks.md. Only `lvs-agent check` and the playbook `check` give this
+The evidence is the fault matrix of tests/bench/results.md. Only `lvs-agent check` and the playbook `check` give this
 advice, and it changes no exit status.
 """
 

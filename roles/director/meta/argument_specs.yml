@@ -18,7 +18,7 @@ argument_specs:
           - The cluster configuration, the same for all directors. Set it in group_vars. Required
             unless O(director_config) is set or O(director_state=absent).
           - The short form has a C(vip) and a list of C(services), each with its C(type) and C(real_servers).
-            C(docs/howto/short-form.md) describes it.
+            C(docs/configuration.md) describes it.
           - The long form is a mapping with the keywords of C(keepalived.conf). Blocks that can occur several times are lists, with
             the plural as their name. C(docs/reference.md) lists all keywords, C(docs/group_vars.schema.json) is for
             editors. The following items have a special meaning or default here.

@@ -45,7 +45,7 @@ _UNFIT = {1047, 1053, 3032}
 """Galera is not ready, a shutdown, offline_mode. Any other refusal of a login says nothing about the server."""
 _ABOUT_ACCOUNT = {1044, 1142, 1143, 1226, 1227, 1370, 1820}
 """The same for a query: a privilege is missing, the account's limit is reached, or its password has expired."""
-_HINTS = {1129: "this host is blocked (max_connect_errors): run `mysqladmin flush-hosts` there; see docs/checks.md"}
+_HINTS = {1129: "this host is blocked (max_connect_errors): run `mysqladmin flush-hosts` there; see docs/databases.md"}
 _NATIVE, _SHA2, _SHA256 = "mysql_native_password", "caching_sha2_password", "sha256_password"
 _NULL, _LENGTH_SIZES = 0xFB, {0xFC: 2, 0xFD: 3, 0xFE: 8}
 _COLUMN_NAME = 4

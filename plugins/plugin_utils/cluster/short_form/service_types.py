@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The types of service: one row for `services` and `track` alike, and the keys that an item of each type may have.
 
-A type has the keywords that lost the fewest requests in the fault matrix, and docs/howto/services.md gives the reason
+A type has the keywords that lost the fewest requests in the fault matrix, and docs/services.md gives the reason
 for each. Users rely on these values, so a release changes one only to correct a result that harms clients.
 """
 
