@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 sys.path.append(str(Path(__file__).parents[1] / "unit"))  # for its sample clusters and inventories
+sys.path.append(str(Path(__file__).parents[1] / "lab" / "support"))  # for pages.py, which reads the manual
 
 
 @pytest.fixture(autouse=True)

@@ -12,6 +12,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pages
 import pytest
 
 ROOT = Path(__file__).parents[2]
@@ -19,9 +20,9 @@ GALAXY = "namespace: lvs\nname: cluster\nversion: 1.0.0\nreadme: README.md\nauth
 GALAXY += "build_ignore: [.ansible]\n"
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/quickstart.md"])
+@pytest.mark.parametrize("page", ["README#install-run-and-test", pages.INSTALL])
 def test_from_a_checkout(tmp_path, page):
-    (command,) = re.findall(r"^ansible-galaxy collection install \./ .*", (ROOT / page).read_text(), re.MULTILINE)
+    (command,) = re.findall(r"^ansible-galaxy collection install \./ .*", pages.read(page), re.MULTILINE)
     checkout, home = tmp_path / "checkout", tmp_path / "home"
     for folder in (checkout, home):
         folder.mkdir()
@@ -42,9 +43,9 @@ def test_from_a_checkout(tmp_path, page):
     assert installed == ["home/.ansible/collections/ansible_collections/lvs/cluster"]
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/quickstart.md"])
+@pytest.mark.parametrize("page", ["README#install-run-and-test", pages.INSTALL])
 def test_the_page_gives_a_supported_ansible_with_pipelining(page):
-    text, settings = (ROOT / page).read_text(), configparser.ConfigParser()
+    text, settings = pages.read(page), configparser.ConfigParser()
     (oldest,) = re.findall(r'requires_ansible: ">=(\d+\.\d+)', (ROOT / "meta/runtime.yml").read_text())
     assert f"pip install 'ansible-core>={oldest}' " in text
     settings.read_string(re.search(r"^# ansible.cfg\n([^`]*)", text, re.MULTILINE)[1])

@@ -7,10 +7,10 @@ from __future__ import annotations
 import json
 import os
 import platform
-import re
 import subprocess
 import sys
 
+import pages
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
@@ -203,5 +203,5 @@ def test_check_assumes_the_facts_of_other_hosts(tmp_path, oldest):
 
 
 def test_the_manual_installs_the_application_before_the_verdict():
-    example = re.search(r"# site\.yml.*?(?=```)", (ROOT / "docs/howto/fleets.md").read_text(), re.DOTALL)[0]
+    example = pages.shown("inventory#your-own-playbook", "# site.yml")
     assert yaml.safe_load(example)[-1]["ansible.builtin.import_playbook"] == "lvs.cluster.site"

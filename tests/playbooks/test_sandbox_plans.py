@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
+import pages
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
@@ -17,7 +17,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.client_io impo
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.cluster import Cluster, select_masters
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.layout import Layout
 
-PAGES = Path(__file__).parents[2] / "docs/howto"
 ADDRESSES = {"d1": "192.0.2.1", "d2": "192.0.2.2", "r1": "192.0.2.11", "r2": "192.0.2.12"}
 ROUTER = {"name": "V", "interface": "bond0", "virtual_router_id": 51, "virtual_ipaddress": ["192.0.2.80/24"]}
 SERVICE = {"address": "192.0.2.80", "port": 80, "protocol": "TCP", "lvs_method": "DR", "real_servers": "real_servers"}
@@ -84,7 +83,7 @@ def test_a_vip_without_a_request_is_named():
 
 
 def test_the_gateway_of_nat_servers_needs_no_request():
-    variables = yaml.safe_load(re.findall(r"```yaml\n(.*?)```", (PAGES / "nat.md").read_text(), re.DOTALL)[0])
+    variables = yaml.safe_load(pages.shown("forwarding#nat", "lvs_cluster:"))
     assert plan(make_inventory(variables, r1="10.0.0.11", r2="10.0.0.12"))[0].list_unasked_addresses() == []
 
 
@@ -115,7 +114,7 @@ def test_no_script_of_the_user_is_left_and_no_argument_is_shown():
 
 def test_the_examples_of_the_manual_stay_valid_with_substitutes():
     tried = 0
-    for page in sorted(PAGES.glob("*.md")):
+    for page in sorted(pages.SITE.glob("*.md")):
         for block in re.findall(r"^lvs_cluster:\n.*?(?=```)", page.read_text(), re.DOTALL | re.MULTILINE):
             known = make_inventory(yaml.safe_load(re.sub(r"\{\{.*?\}\}", "sesame12", block)))
             if check.check_all(known).errors:  # it needs another inventory

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import re
-
+import pages
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, settings
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox import blueprint, scripts_io
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.assumptions import Assumptions
-from test_sandbox_plans import PAGES, describe, make_inventory, plan
+from test_sandbox_plans import describe, make_inventory, plan
 
 
 def examine(variables, stated=None, **addresses):
@@ -68,7 +67,7 @@ def test_a_guess_is_not_proved(variables, addresses, guess):
 
 
 def test_the_network_of_nat_servers_is_no_guess():
-    variables = yaml.safe_load(re.findall(r"```yaml\n(.*?)```", (PAGES / "nat.md").read_text(), re.DOTALL)[0])
+    variables = yaml.safe_load(pages.shown("forwarding#nat", "lvs_cluster:"))
     assert examine(variables, r1="10.0.0.11", r2="10.0.0.12").list_unproved() == []
 
 

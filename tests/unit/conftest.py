@@ -18,6 +18,7 @@ from lvs_agent.peers import takeover_filter_io
 from lvs_agent.system import nftables_io
 
 sys.path.append(str(Path(__file__).parents[1]))  # for the simulator's loop, also when a single file is run
+sys.path.append(str(Path(__file__).parents[1] / "lab" / "support"))  # for pages.py, which reads the manual
 
 # ansible-test imports tests as packages, takes the wheels below the collection for folders, and ignores pyproject.toml.
 if __name__.startswith("ansible_collections."):

@@ -29,7 +29,7 @@ DIRECTORS = ("d1", "d2")
 
 def pasted(start: str) -> str:
     """The block of the manual's page that starts so, with the lab's addresses."""
-    (text,) = [each.text for each in pages.blocks(pages.SITE / "howto/routers.md") if each.text.startswith(start)]
+    (text,) = [each.text for each in pages.blocks("scale-out#bgp-and-ecmp") if each.text.startswith(start)]
     return re.sub(r"192\.0\.2\.1\b", "10.9.0.10", text).replace("192.0.2.0/24", "10.9.0.0/24")
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/howto/one-arm.md and ports.md as pasted, then both together and with IPv6: `make firewalls`.
+"""One-arm NAT and passive FTP as pasted, then both together and with IPv6: `make firewalls`.
 
 All hosts are on one network. d1 runs the agent and d2 keepalived. The tests follow one another, once with
 an nftables ruleset that drops by default on d1 and no firewall on d2, and once with firewalld and ufw.
@@ -79,7 +79,9 @@ VSFTPD = (
     "listen=YES\nanonymous_enable=YES\nftp_username=nobody\nanon_root=/srv/ftp\nsecure_chroot_dir=/srv/empty\n"
     "seccomp_sandbox=NO\nisolate=NO\nisolate_network=NO\n"
 )
-(SITE,) = typed("one-arm", "lvs.cluster.site")
+ONE_ARM = "forwarding#one-arm-nat"
+FTP = "services#passive-ftp"
+(SITE,) = typed(ONE_ARM, "lvs.cluster.site")
 
 
 def prepare_host(cluster, name, firewall):
@@ -96,7 +98,7 @@ def prepare_host(cluster, name, firewall):
         cluster.ssh(
             name,
             f"mkdir /srv/ftp /srv/empty ~nobody; printf {name} >/srv/ftp/README; "
-            f"printf %s {plays.quoted(VSFTPD + shown('ports', 'pasv_min_port'))} >/srv/vsftpd.conf; "
+            f"printf %s {plays.quoted(VSFTPD + shown(FTP, 'pasv_min_port'))} >/srv/vsftpd.conf; "
             f"systemd-run /srv/vsftpd /srv/vsftpd.conf; systemd-run /usr/local/sbin/web {name} :: 80 {IN_RANGE}; "
             f"systemd-run python3 /srv/{HELD.name} serve 0.0.0.0 82",
         )
@@ -138,8 +140,8 @@ def play(site, description, inventory=INVENTORY + REAL_SERVERS):
 
 def describe_both():
     """The services of both pages, snat_address as its page adds it, and the same and a range in IPv6."""
-    arm, ftp = (write_out(yaml.safe_load(shown(page, "lvs_cluster:"))["lvs_cluster"]) for page in ("one-arm", "ports"))
-    (web,), kept = arm["virtual_servers"], yaml.safe_load(shown("one-arm", "snat_address"))
+    arm, ftp = (write_out(yaml.safe_load(shown(page, "lvs_cluster:"))["lvs_cluster"]) for page in (ONE_ARM, FTP))
+    (web,), kept = arm["virtual_servers"], yaml.safe_load(shown(ONE_ARM, "snat_address"))
     for word in ("HTTP_GET", "inhibit_on_failure", "redispatch"):  # downloads and FTP do not suit them
         del web[word]
     web.update(real_servers="real_servers:80", lvs_sched="wrr", delay_loop=5, TCP_CHECK={"connect_timeout": 3})
@@ -169,7 +171,7 @@ def ask(site, url):
 
 
 def ask_ftp(site):
-    (command,) = typed("ports", "curl")
+    (command,) = typed(FTP, "curl")
     return ask(site, command.split()[1])
 
 
@@ -186,14 +188,14 @@ def list_tables(site):
 
 
 def test_one_arm_serves_from_hosts_that_no_play_knows(site):
-    play(site, shown("one-arm", "lvs_cluster:"), INVENTORY)
+    play(site, shown(ONE_ARM, "lvs_cluster:"), INVENTORY)
     reachable = {name for name in SERVERS if name not in site.firewalls}
     becomes(lambda: ask(site, f"http://{WEB[4]}/"), reachable, SETTLED)
     assert read_states(site, SERVERS) == {name: site.before[name] for name in SERVERS}
 
 
 def test_passive_ftp_stays_on_one_server(site):
-    play(site, shown("ports", "lvs_cluster:") + f"lvs_accept_regressions: [{WEB[4]}, 192.0.2.21]\n")
+    play(site, shown(FTP, "lvs_cluster:") + f"lvs_accept_regressions: [{WEB[4]}, 192.0.2.21]\n")
     becomes(lambda: len(ask_ftp(site)), 1, SETTLED)
     assert list_tables(site) == [["lvs_ports"]] * 2
 

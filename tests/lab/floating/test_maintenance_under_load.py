@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Planned work on the HAProxy pair of docs/howto/floating-address.md costs no download."""
+"""Planned work on the HAProxy pair of docs/floating-ip.md costs no download."""
 
 from __future__ import annotations
 

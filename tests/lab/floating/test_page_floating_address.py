@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first recipe of docs/howto/floating-address.md as pasted, with the installed collection and real HAProxy."""
+"""The recipe of docs/floating-ip.md as pasted, with the installed collection and real HAProxy."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from recipe_hosts import (
 
 pytestmark = pytest.mark.hosts
 
-PAGE = "floating-address"
+PAGE = "floating-ip#haproxy-or-nginx"
 
 
 @pytest.fixture(scope="module")

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/one-host.md as pasted, with real systemd and real services, beside keepalived's usual file."""
+"""The recipes of docs/one-host.md as pasted, with real systemd and real services, beside keepalived's usual file."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import pytest
 from existing_pair import VIP, write
 from netns import wait
 from one_host_services import SERVICES, Watch, connect_vpn, install
-from pages import HOWTO, blocks, changes
+from pages import blocks, changes
 from recipe_hosts import paste_recipe, read_status
 
 pytestmark = pytest.mark.hosts
@@ -113,7 +113,7 @@ class Pair:
 
 
 def deploy(user, name, *lines):
-    (recipe,) = [block for block in blocks(HOWTO / "one-host.md") if f"run: {SERVICES[name].unit}\n" in block.text]
+    (recipe,) = [block for block in blocks("one-host#examples") if f"run: {SERVICES[name].unit}\n" in block.text]
     assert len(recipe.text.splitlines()) <= 5
     (user.folder / recipe.caption).write_text(recipe.text + "".join(f"  {line}\n" for line in lines))
     return user.type(SITE)

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The PostgreSQL recipe of docs/howto/floating-address.md as pasted, with a real primary and a standby."""
+"""The PostgreSQL recipe of docs/databases.md as pasted, with a real primary and a standby."""
 
 from __future__ import annotations
 
@@ -44,7 +44,8 @@ def user():
 
 def test_the_play_gives_the_address_to_the_primary_and_names_the_standby(user):
     start_databases(user.cluster)
-    output = " ".join(user.type(typed("floating-address", "-i inventory.yml lvs.cluster.site")[0]).split())
+    (site,) = typed("databases#postgresql-with-a-standby", "-i inventory.yml lvs.cluster.site")
+    output = " ".join(user.type(site).split())
     assert "the cluster serves" in output
     assert "it is in FAULT (check service: PGSQL_CHECK: query: no row)" in output
     assert ("tracked-unchecked" in output, "secret" in output) == (False, False)

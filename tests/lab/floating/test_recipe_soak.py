@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/floating-address.md make no false failover in ten minutes with all processors busy.
+"""The manual's recipes for a floating IP make no false failover in ten minutes with all processors busy.
 
 BUSY_PROCESSES=0 starts no busy loops, for a machine that has enough other work.
 """

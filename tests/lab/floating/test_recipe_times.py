@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/floating-address.md with real servers: seconds from the death of the service to the first
+"""The manual's recipes for a floating IP with real servers: seconds from the death of the service to the first
 answer from the other host, beside keepalived with the usual script every 2 seconds."""
 
 from __future__ import annotations

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import re
 import socket
 import ssl
 import subprocess
@@ -31,13 +30,21 @@ pytestmark = pytest.mark.uml(limit=240)
 
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12, "r3": 13}
 GROUPS = {"all": list(NUMBERS), "directors": ["d1", "d2"], "real_servers": ["r1", "r2"]}
-PAGES = ("services", "backup-pool", "one-arm", "ports", "nat", "load", "active-active", "shared-address", "routers")
-"""tests/lab/plays/test_pages.py has the whole verdict for the other pages with services."""
+SECTIONS = (
+    *pages.SERVICES,
+    "checks#backup-servers",
+    "forwarding#one-arm-nat",
+    "services#passive-ftp",
+    "forwarding#nat",
+    "dynamic-pools#weights-that-follow-the-load",
+    "scale-out#active-active-pairs",
+    "scale-out#one-vip-on-all-directors",
+    "scale-out#bgp-and-ecmp",
+)
+"""tests/lab/plays/test_pages.py has the whole verdict for the other sections with services."""
 EXAMPLES = {
-    f"{page}-{number}": block.text.replace("{{ vault_peer_key }}", "k" * 32)
-    for page in PAGES
-    for number, block in enumerate(pages.blocks(pages.HOWTO / f"{page}.md"))
-    if "lvs_cluster:" in block.text and re.search("virtual_servers:|services:\n", block.text)
+    place.partition("#")[2]: pages.shown(place, "lvs_cluster:").replace("{{ vault_peer_key }}", "k" * 32)
+    for place in SECTIONS
 }
 
 

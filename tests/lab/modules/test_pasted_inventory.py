@@ -16,7 +16,7 @@ pytestmark = pytest.mark.netns
 
 def test_a_keepalived_conf_beside_the_inventory_is_found(tmp_path):
     for name, start in (("inventory.yml", "# inventory.yml"), ("keepalived.conf.j2", "vrrp_instance")):
-        (tmp_path / name).write_text(pages.shown("from-keepalived", start))
+        (tmp_path / name).write_text(pages.shown("from-keepalived#keep-your-file", start))
     playbook = "- hosts: directors\n  gather_facts: false\n  tasks: [{lvs.cluster.cluster_check: , run_once: true}]\n"
     (tmp_path / "elsewhere").mkdir()
     (tmp_path / "elsewhere" / "look.yml").write_text(playbook)

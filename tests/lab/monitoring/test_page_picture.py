@@ -28,7 +28,7 @@ from netns import Host, KeepOpen, Poller, bridge, plug, wait
 from page_director import PageDirector, fetch
 
 pytestmark = pytest.mark.uml(limit=200)
-FILES = {block.caption: yaml.safe_load(block.text) for block in pages.blocks(pages.ROOT / "README.md") if block.caption}
+FILES = {block.caption: yaml.safe_load(block.text) for block in pages.blocks(pages.README_CLUSTER) if block.caption}
 GROUPS = {name: group["hosts"] for name, group in FILES["inventory.yml"].items()}
 ADDRESSES = {name: host["ansible_host"] for hosts in GROUPS.values() for name, host in hosts.items()}
 CLUSTER = {**FILES["group_vars/all.yml"]["lvs_cluster"], "global_defs": {"metrics": "0.0.0.0"}}

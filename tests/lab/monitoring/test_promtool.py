@@ -155,7 +155,7 @@ def test_what_is_exposed() -> None:
 
 
 def test_the_configuration_of_the_manual_loads_the_rules(tmp_path) -> None:
-    (tmp_path / "prometheus.yml").write_text(pages.shown("prometheus", "# prometheus.yml"))
+    (tmp_path / "prometheus.yml").write_text(pages.shown("monitoring#prometheus", "# prometheus.yml"))
     shutil.copy(RULES, tmp_path)
     done = promtool("check", "config", tmp_path / "prometheus.yml")
     assert (done.returncode, "rules found" in done.stdout) == (0, True), done.stderr

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Patroni recipe of docs/howto/floating-address.md with Debian's Patroni, etcd and PostgreSQL, in namespaces."""
+"""The Patroni recipe of docs/databases.md with Debian's Patroni, etcd and PostgreSQL, in namespaces."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the guide and of Troubleshooting, on hosts that have only what the roles install: `make plays`.
+"""The commands of the Start pages and of daily work, on hosts that have only what the roles install: `make plays`.
 
 The lab's image has tools that a user's host lacks, so their programs are taken away first. A package is put back only
 where the manual names it: for good by the quick start, and otherwise for the commands of the same paragraph.
@@ -26,7 +26,20 @@ pytestmark = pytest.mark.hosts
 SETTLED = 60  # s
 HOSTS = replace(DEMO, hosts=tuple(replace(host, kernel="new") for host in DEMO.hosts))
 """With Debian's User Mode Linux, nft does not work."""
-QUICK_START = pages.SITE / "quickstart.md"
+QUICK_START = "load-balancer"
+EVERY_DAY = (
+    "configuration",
+    "monitoring#the-verdict",
+    "monitoring#examine-one-director",
+    "changes",
+    "deploys#drain-a-server",
+    "deploys#change-a-weight",
+    "maintenance",
+    "monitoring#status",
+    "monitoring#examine-the-network",
+    "upgrade",
+    "troubleshooting",
+)
 TOOLS = ("keepalived", "ipvsadm", "iptables", "nftables", "conntrack", "tcpdump", "ethtool", "curl")
 TOOLS += ("iputils-ping", "iputils-arping", "network-manager", "netplan.io")
 """What hosts/build-image adds to a base system with systemd, sshd, sudo, Python, iproute2, kmod and procps."""
@@ -55,6 +68,8 @@ VALUES = {
 ELSEWHERE = {
     r"^(python3 -m venv|pip install|ansible-galaxy) ": "test_readme.py installs the collection",
     "director_engine=": "the hosts reach no package server; test_pages.py changes the engine",
+    r"\bhaproxy\b": "these hosts have no HAProxy; the tests in floating/ have it",
+    "^GET /": "this is a request, although Perl has a program of that name",
 }
 
 
@@ -73,7 +88,7 @@ CIRCUMSTANCES = {
     r"^systemctl stop lvs-agent": Circumstances(after="systemctl start lvs-agent"),
     r"director_state=absent --limit": Circumstances(after=SITE),
     r"cluster\.rollback": Circumstances(before=f"{SITE} -e @sticky.yml"),
-    r"^lvs-agent standby$": Circumstances(after="lvs-agent standby --end"),
+    r"^lvs-agent standby( --now)?$": Circumstances(after="lvs-agent standby --end"),
     r"^lvs-agent drain r1": Circumstances(after="lvs-agent undrain r1"),
     r"^lvs-agent status --watch": Circumstances(status=124),
     r"^lvs-agent (doctor|prove)": Circumstances(status=1),  # warnings, such as that `/` proves little
@@ -92,19 +107,21 @@ class Command(NamedTuple):
 
 
 def list_guide():
-    """Return the pages that the index lists as the guide. The quick start comes first, because it builds the cluster."""
-    section = (pages.SITE / "index.md").read_text(encoding="utf-8").split("\n## The guide\n")[1].split("\n## ")[0]
-    paths = [pages.SITE / name for name in re.findall(r"^\d+\. \[.*?\]\((.*?)\)", section, re.MULTILINE)]
-    return list(dict.fromkeys([QUICK_START, *paths, pages.HOWTO / "at-night.md"]))
+    """Return the places to follow. The quick start comes first, because it builds the cluster.
+
+    Each command is typed only once. So the other Start pages, which mention some in passing, come last.
+    """
+    start = re.findall(r"^- \[.*?\]\((.*?)\.md\)", pages.read("index#start"), re.MULTILINE)
+    return list(dict.fromkeys([QUICK_START, "tutorial", *EVERY_DAY, *start]))
 
 
 def list_packages(text):
     return tuple(name for name in re.findall(r"package\s+`(.+?)`", text) if name in TOOLS)
 
 
-def list_commands(path, programs):
+def list_commands(place, programs):
     """Return the commands of a page's blocks, and those in its sentences and tables. programs: all that the image has."""
-    text = path.read_text(encoding="utf-8")
+    text = pages.read(place)
     commands = []
     for number, part in enumerate(re.split(r"^ *```", text, flags=re.MULTILINE)):
         if number % 2:
@@ -132,26 +149,26 @@ class Reader:
         for name in cluster.hosts:
             cluster.ssh(name, TAKE_AWAY)
         for name in ("d1", "d2"):
-            for package in list_packages(QUICK_START.read_text(encoding="utf-8")):
+            for package in list_packages(pages.read(QUICK_START)):
                 cluster.ssh(name, f"tar xPf {SHELF}/{package}.tar")
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl start web")
         self.user = pages.installed(cluster, home, "")
-        self.user.paste(QUICK_START)
-        sticky = pages.blocks(QUICK_START)[1].text.replace("type: http,", "type: http, persistence_timeout: 600,")
+        self.user.paste(pages.QUICK_START)
+        sticky = pages.blocks(pages.QUICK_START)[1].text.replace("type: http,", "type: http, persistence_timeout: 600,")
         (self.user.folder / "sticky.yml").write_text(sticky)
         # The hosts reach no package server.
         (self.user.folder / "patch.yml").write_text("- ansible.builtin.command: apt-get --simulate upgrade\n")
 
-    def follow(self, path):
+    def follow(self, place):
         """Type the commands of a page, and return the output of each one that fails."""
         failures = {}
-        for command in list_commands(path, self.programs):
+        for command in list_commands(place, self.programs):
             line = command.line
             for example, value in VALUES.items():
                 line = re.sub(example, value, line)
             # test_tutorial.py runs the rest of that page, which is meant for the reader's own machine.
-            is_for_lab = path.name == "tutorial.md" and not re.match(r"lab shell \w+ \w", line)
+            is_for_lab = place == "tutorial" and not re.match(r"lab shell \w+ \w", line)
             if is_for_lab or line in self.typed or any(re.search(pattern, line) for pattern in ELSEWHERE):
                 continue
             if not line.startswith("lab shell"):  # the tutorial starts a server that it has stopped
@@ -175,7 +192,7 @@ class Reader:
         self.run(host, needs.after)
         for package in packages:
             self.run(host, f"rm $(tar tPf {SHELF}/{package}.tar)")
-        if re.search("systemctl st.* lvs-agent|--end|standby$|cluster.maintain|absent", line):
+        if re.search("systemctl st.* lvs-agent|--end|standby( --now)?$|cluster.maintain|absent", line):
             self.await_failback()
         return None if int(status) in (0, needs.status) else output
 
@@ -208,9 +225,9 @@ def reader(tmp_path_factory):
         cluster.down()
 
 
-@pytest.mark.parametrize("path", list_guide(), ids=lambda path: path.stem)
-def test_the_commands_of_a_page_work(reader, path):
-    assert reader.follow(path) == {}
+@pytest.mark.parametrize("place", list_guide())
+def test_the_commands_of_a_page_work(reader, place):
+    assert reader.follow(place) == {}
     assert reader.user.type("curl -sS -m 20 http://192.168.140.140/").startswith("r")
 
 
@@ -242,6 +259,6 @@ def test_the_status_ends_clean(reader):
 
 
 def test_the_quick_start_uninstalls(reader):
-    (options,) = re.findall(r"`(-e director_state=absent.*?)`", QUICK_START.read_text(encoding="utf-8"))
+    (options,) = re.findall(r"`(-e director_state=absent.*?)`", pages.read("upgrade#uninstall"))
     reader.user.type(f"{SITE} {options}")
     assert reader.run("d1", "ip address show to 192.168.140.140") == ""

@@ -12,8 +12,6 @@ from topology import DEMO
 
 pytestmark = [pytest.mark.hosts, pytest.mark.needs("git")]
 
-QUICK_START = pages.SITE / "quickstart.md"
-
 
 def test_both_real_servers_answer(tmp_path):
     cluster = Cluster.up(tmp_path / "lab", DEMO)
@@ -21,8 +19,8 @@ def test_both_real_servers_answer(tmp_path):
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl enable --now web")
         user = pages.User(cluster, tmp_path / "home")
-        user.paste(QUICK_START)
-        user.install(QUICK_START, f"git+file://{pages.ROOT}")
+        user.paste(pages.QUICK_START)
+        user.install(f"git+file://{pages.ROOT}")
         assert "the cluster serves" in user.type("ansible-playbook -i inventory.yml lvs.cluster.site")
         ask = f"for i in 1 2; do curl -s -m {SLOWER} http://192.168.140.140/; echo; done"
         assert wait(lambda: sorted(user.type(ask).split()) == ["r1", "r2"], 30, 0.5) is not None

@@ -33,7 +33,7 @@ lvs_cluster:
 lvs_require_serving: true
 lvs_protect_services: true
 """
-SHORT = pages.blocks(pages.SITE / "quickstart.md")[1].text
+SHORT = pages.blocks(pages.QUICK_START)[1].text
 KEPT = SHORT + "  virtual_router_id: 51\n"
 
 
@@ -44,7 +44,7 @@ def user(tmp_path_factory):
         for name in ("r1", "r2"):
             serve(cluster, name)
         user = pages.installed(cluster, tmp_path_factory.mktemp("user"), "")
-        user.paste(pages.SITE / "quickstart.md")
+        user.paste(pages.QUICK_START)
         play(user, EARLIER)
         yield user
         print(cluster.ssh("d1", "journalctl -u lvs-agent -o short-precise").stdout)

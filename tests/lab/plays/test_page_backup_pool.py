@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/howto/backup-pool.md, and the weights of operate.md, as pasted: `make plays`. Tests follow one another."""
+"""The manual's backup servers and weights at run time, as pasted: `make plays`. Tests follow one another."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from topology import HostSpec, Topology
 
 pytestmark = pytest.mark.hosts
 
-PAGE = "backup-pool"
+PAGE = "checks#backup-servers"
+WEIGHTS = "deploys#change-a-weight"
 SETTLED = 60  # s
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12, "r3": 13}
 HOSTS = Topology(
@@ -78,11 +79,11 @@ def test_the_primary_servers_serve(cluster, user):
 
 def test_the_playbook_sets_a_weight_on_all_directors(cluster, user):
     nothing = dict.fromkeys(NUMBERS, 0)
-    assert pages.changes(user.type(*typed("operate", "weight_value"))) == {**nothing, "d1": 1, "d2": 1}
+    assert pages.changes(user.type(*typed(WEIGHTS, "weight_value"))) == {**nothing, "d1": 1, "d2": 1}
     assert weights(cluster) == ["192.0.2.11  weight 5\n"] * 2
     becomes(lambda: answers(cluster), ["r1"] * 10 + ["r2"] * 2, SETTLED)
-    assert pages.changes(user.type(*typed("operate", "weight_value"))) == nothing
-    unknown = typed("operate", "weight_value")[0].replace("=r1", "=192.0.2.99")
+    assert pages.changes(user.type(*typed(WEIGHTS, "weight_value"))) == nothing
+    unknown = typed(WEIGHTS, "weight_value")[0].replace("=r1", "=192.0.2.99")
     assert "192.0.2.99 is in no service here" in user.type(f"! {unknown}")
 
 
@@ -111,9 +112,9 @@ def test_a_play_can_make_a_serving_server_a_backup_server(cluster, user):
 
 
 def test_a_weight_is_reset(cluster, user):
-    user.type(*typed("operate", "weight_reset"))
+    user.type(*typed(WEIGHTS, "weight_reset"))
     assert weights(cluster) == [""] * 2
-    outputs = [cluster.ssh("d1", line).stdout for line in typed("operate", "lvs-agent weight")]
+    outputs = [cluster.ssh("d1", line).stdout for line in typed(WEIGHTS, "lvs-agent weight")]
     assert outputs == ["192.0.2.11  weight 5\n"] * 2 + [""]
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/howto/molecule.md as pasted, in this checkout: `make plays`."""
+"""The Molecule scenario of docs/testing.md as pasted, in this checkout: `make plays`."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_your_own_hosts_are_tested_and_left_without_a_cluster(tmp_path_factory):
     try:
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl start web")
-        text = shown("molecule", "export").replace("/path/to", str(folder))
+        text = shown("testing#in-containers-or-on-spare-hosts", "export").replace("/path/to", str(folder))
         assert "Ask for the page" in molecule(cluster.inside([]), text, folder)
         for name in cluster.hosts:
             assert cluster.ssh(name, f"ip address show to {variables['vip']}").stdout == ""

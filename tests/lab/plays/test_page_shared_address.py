@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/howto/shared-address.md as pasted: `make plays`. Tests follow one another.
+"""One VIP on all directors, from docs/scale-out.md, as pasted: `make plays`. Tests follow one another.
 
 The hosts run the kernel `new`, because `active_active` needs ip_vs and the nftables families netdev and arp in one kernel.
 """
@@ -18,7 +18,7 @@ from topology import HostSpec, Topology
 
 pytestmark = pytest.mark.hosts
 
-PAGE = "shared-address"
+PAGE = "scale-out#one-vip-on-all-directors"
 SETTLED = 60  # s
 NUMBERS = {"d1": 1, "d2": 2, "r1": 11, "r2": 12}
 CLIENTS = [f"192.0.2.{n}" for n in range(101, 121)]

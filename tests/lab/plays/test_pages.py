@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The how-to pages as pasted, from an installed archive, on the addresses that they show: `make plays`.
+"""The manual's examples as pasted, from an installed archive, on the addresses that they show: `make plays`.
 
 Tests follow one another.
 Other pages: test_switch.py, test_page_molecule.py, test_page_shared_address.py, test_page_backup_pool.py, and
@@ -16,7 +16,7 @@ import pytest
 import yaml
 from cluster import Cluster
 from netns import becomes, wait
-from pages import HOWTO, shown, typed
+from pages import shown, typed
 from topology import HostSpec, Topology, mixed
 
 pytestmark = pytest.mark.hosts
@@ -31,7 +31,16 @@ HOSTS = Topology(
     client=(("lan", "192.0.2.10/24"), ("lan", "198.51.100.10/32")),
 )
 NEAR, FAR = "192.0.2.10", "198.51.100.10"
-# What each page serves, and where its clients are: by NAT not on the real servers' own network.
+SECTIONS = {
+    "dr": "forwarding#dr",
+    "tun": "forwarding#tun",
+    "nat": "forwarding#nat",
+    "active-active": "scale-out#active-active-pairs",
+    "load": "dynamic-pools#weights-that-follow-the-load",
+    "fail-open": "checks#fail-open",
+    "status-page": "monitoring#the-status-page",
+}
+# What each example serves, and where its clients are: by NAT not on the real servers' own network.
 SERVED = {
     "dr": (["192.0.2.80"], NEAR),
     "tun": (["192.0.2.80"], NEAR),
@@ -56,6 +65,7 @@ clients:
   hosts:
     client1: {ansible_connection: local}
 """
+OWN_FILE = "from-keepalived#keep-your-file"
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 
 
@@ -79,7 +89,7 @@ def user(cluster, tmp_path_factory):
 
 
 def describe(page):
-    return shown(page, "lvs_cluster:")
+    return shown(SECTIONS[page], "lvs_cluster:")
 
 
 def play(user, page):
@@ -97,7 +107,8 @@ def serves(cluster, address, source):
 
 def test_the_password_of_the_page_on_secrets_is_not_shown(user):
     """No database runs here, so the play only shows its changes."""
-    (user.folder / "group_vars/all.yml").write_text(f"{shown('secrets', 'lvs_cluster:')}vault_db_password: sesame\n")
+    description = shown("inventory#secrets", "lvs_cluster:")
+    (user.folder / "group_vars/all.yml").write_text(f"{description}vault_db_password: sesame\n")
     output = user.type(f"{SITE} --check --diff")
     assert "PGSQL_CHECK" in output
     assert "sesame" not in output
@@ -115,15 +126,15 @@ def test_the_cluster_of_a_page_serves(cluster, user, page):
 
 
 def test_a_probe_finds_the_master(cluster):
-    (line,) = re.findall(r"^\$ (curl .*)", shown("status-page", "$ curl"))
+    (line,) = re.findall(r"^\$ (curl .*)", shown("monitoring#ask-who-is-master", "$ curl"))
     assert cluster.run(line.split()).stdout.strip() == "MASTER"
 
 
 def test_a_playbook_of_your_own_imports_the_site_and_installs_scripts(cluster, user):
     files = {
-        "site.yml": shown("fleets", "# site.yml"),
+        "site.yml": shown("inventory#your-own-playbook", "# site.yml"),
         "group_vars/all.yml": describe("dr"),
-        "scripts.yml": shown("fleets", "# group_vars/directors.yml"),
+        "scripts.yml": shown("inventory#scripts-of-your-own", "# group_vars/directors.yml"),
         "files/check-uplink.sh": "#!/bin/sh\necho check\n",
         "files/notify.sh": "#!/bin/sh\necho notify\n",
         "roles/shop/tasks/main.yml": "[]",
@@ -148,13 +159,13 @@ def test_a_description_in_vars_of_the_import_is_not_taken_for_unchanged(user):
 
 
 def test_the_drills_of_the_page_run(cluster, user):
-    (user.folder / "game-day.yml").write_text(shown("drills", "# game-day.yml"))
-    single, plan = typed("drills", "lvs.cluster.drill")
+    (user.folder / "game-day.yml").write_text(shown("testing#drills", "# game-day.yml"))
+    single, plan = typed("testing#drills", "lvs.cluster.drill")
     user.type(single)
     # Without a terminal nobody is asked. The page's limits are for real hosts.
     print(user.type(f"{plan} -e drill_confirmed_by=network,on-call -e drill_max_blackout=60 -e drill_max_lost=100000"))
     assert len(list(user.folder.glob("drill-reports/game-day-*/report.html"))) == 1
-    user.type(*typed("operate", "lvs.cluster.segment"))
+    user.type(*typed("monitoring#examine-the-network", "lvs.cluster.segment"))
     becomes(lambda: serves(cluster, "192.0.2.80", NEAR), {"r1", "r2"}, SETTLED)
     user.type("rm -r drill-reports")
 
@@ -165,7 +176,7 @@ def test_the_commands_for_piranha_convert_its_file_and_end_its_programs(cluster)
         "primary = 192.0.2.1\nnetwork = direct\nvirtual web {\n active = 1\n address = 192.0.2.80 eth0:1\n port = 80\n"
     )
     text += " server one {\n  address = 192.0.2.11\n  active = 1\n }\n}\n"
-    convert, end = typed("from-piranha")
+    convert, end = typed("from-other-tools#piranha")
     cluster.ssh("d1", f"mkdir -p /etc/sysconfig/ha; cat >/etc/sysconfig/ha/lvs.cf <<'X'\n{text}X")
     result = cluster.ssh(
         "d1", f"{convert}; rm -r /etc/sysconfig; lvs-agent check keepalived.conf && cat keepalived.conf"
@@ -177,28 +188,32 @@ def test_the_commands_for_piranha_convert_its_file_and_end_its_programs(cluster)
 
 
 def test_the_commands_after_an_incident_work(cluster, user):
-    for line in typed("at-night", "lvs-agent"):
+    for line in typed("troubleshooting", "lvs-agent"):
         assert "MASTER" in cluster.ssh("d1", line).stdout
-    for line in [*typed("at-night", "ansible-playbook"), *typed("incident", "ansible-playbook")]:
+    for line in [
+        *typed("troubleshooting", "ansible-playbook"),
+        *typed("monitoring#incident-reports", "ansible-playbook"),
+    ]:
         user.type(line)
     assert list(user.folder.rglob("*.html"))
 
 
 def test_what_serves_is_described_by_the_commands_for_moving(cluster, user):
     (user.home / "hosts").write_text(INVENTORY)
-    for line in typed("adopt", "ansible-playbook"):
+    for line in typed("from-keepalived#adopt-a-running-cluster", "ansible-playbook"):
         user.type(f"cd; {line}")
     assert "192.0.2.80" in user.type("grep -r . ~/adopted")
-    output = cluster.ssh("d1", "; ".join([*typed("from-ipvsadm", "saved"), "cat lvs_cluster.yml"])).stdout
+    conversion = typed("from-other-tools#ipvsadm", "saved")
+    output = cluster.ssh("d1", "; ".join([*conversion, "cat lvs_cluster.yml"])).stdout
     assert "the kernel's table already matches the converted configuration" in output
     assert "192.0.2.11" in output
 
 
 def test_the_commands_for_changes_work(cluster, user):
-    # upgrade.md asks for this interval before a change of engine. The play of change.md deploys it.
+    # upgrade.md asks for this interval before a change of engine. The play of changes.md deploys it.
     (user.folder / "group_vars/all.yml").write_text(describe("dr").replace("  vip:", "  advert_int: 1\n  vip:"))
-    (rollback,) = typed("change", "lvs.cluster.rollback")
-    for line in [*typed("change", "lvs.cluster.site"), *typed("upgrade", "ansible-playbook"), rollback]:
+    (rollback,) = typed("changes", "lvs.cluster.rollback")
+    for line in [*typed("changes", "lvs.cluster.site"), *typed("upgrade", "ansible-playbook"), rollback]:
         if "director_state=absent" not in line:
             user.type(line)
             assert serves(cluster, "192.0.2.80", NEAR), line  # wlc may choose one server for all
@@ -206,7 +221,7 @@ def test_the_commands_for_changes_work(cluster, user):
 
 
 def test_the_command_that_removes_a_director_leaves_the_other_serving(cluster, user):
-    (line,) = typed("change", "director_state=absent")
+    (line,) = typed("changes", "director_state=absent")
     user.type(line.replace("d3", "d2"))
     assert cluster.ssh("d2", "systemctl is-active lvs-agent", check=False).stdout == "inactive\n"
     assert serves(cluster, "192.0.2.80", NEAR)
@@ -214,9 +229,14 @@ def test_the_command_that_removes_a_director_leaves_the_other_serving(cluster, u
 
 
 def test_a_day_s_commands_work(cluster, user):
-    for line in typed("operate", "lvs.cluster.drain"):
+    for line in typed("deploys#drain-a-server", "lvs.cluster.drain"):
         user.type(line)
-    for line in typed("operate", "lvs-agent"):
+    for line in [
+        *typed("deploys#drain-a-server", "lvs-agent"),
+        *typed("deploys#change-a-weight", "lvs-agent"),
+        *typed("maintenance#takeover", "lvs-agent"),
+        *typed("monitoring#status", "lvs-agent"),
+    ]:
         if "--watch" not in line:  # it goes on until somebody ends it
             cluster.ssh("d1", line)
     assert serves(cluster, "192.0.2.80", NEAR)
@@ -226,11 +246,11 @@ def test_a_day_s_commands_work(cluster, user):
 def test_the_file_of_a_role_becomes_a_description(cluster, user):
     (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
     usual = (user.folder / "group_vars/directors.yml").read_text()
-    text = pages.shown("from-keepalived", "vrrp_instance")
+    text = pages.shown(OWN_FILE, "vrrp_instance")
     for name, priority in (("d1", "150"), ("d2", "100")):
         there = text.replace("{{ vrrp_priority }}", priority)
         cluster.ssh(name, f"cat >/etc/keepalived/keepalived.conf <<'X'\n{there}X")
-    copy, convert, compare = typed("from-a-role")
+    copy, convert, compare = typed("from-keepalived#convert-to-yaml")
     user.type(copy)
     user.type(convert)
     assert "by_director" in (user.folder / "group_vars/directors.yml").read_text()
@@ -241,11 +261,10 @@ def test_the_file_of_a_role_becomes_a_description(cluster, user):
 
 
 def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
-    """The page from its first to its last command; the directors run that file already."""
-    page = HOWTO / "from-keepalived.md"
+    """The section from its first to its last command; the directors run that file already."""
     (user.folder / "group_vars/all.yml").unlink(missing_ok=True)
-    user.paste(page)
-    text = pages.shown("from-keepalived", "vrrp_instance")
+    user.paste(OWN_FILE)
+    text = pages.shown(OWN_FILE, "vrrp_instance")
     (user.folder / "keepalived.conf.j2").write_text(text)
     for name, priority in (("d1", "150"), ("d2", "100")):
         there = text.replace("{{ vrrp_priority }}", priority)
@@ -253,7 +272,7 @@ def test_a_keepalived_conf_that_serves_is_taken_as_it_is(cluster, user):
     for name in ("r1", "r2"):
         cluster.ssh(name, "sysctl -q -w net.ipv4.conf.all.arp_ignore=1; ip address add 192.0.2.80/32 dev lo")
     assert wait(lambda: serves(cluster, "192.0.2.80", NEAR) == {"r1", "r2"}, SETTLED, 0.5) is not None
-    preview, site, upgrade, back = typed("from-keepalived", "ansible-playbook")
+    preview, site, upgrade, back = typed(OWN_FILE, "ansible-playbook")
     assert "keepalived.conf" not in user.type(preview), "the same text is no change"
     for line in (site, upgrade):
         user.type(line)

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/howto/rolling-deploy.md and real-servers.md as pasted, while a client counts lost requests: `make plays`.
+"""Deploys, and adding and removing servers, as pasted, while a client counts lost requests: `make plays`.
 
 The user's ansible.cfg has `strategy = free`. The tests follow one another.
 """
@@ -23,7 +23,6 @@ from testrun.oldest_ansible import OLDEST_PROGRAMS, needs_oldest_ansible
 
 pytestmark = pytest.mark.hosts
 
-QUICK_START = pages.SITE / "quickstart.md"
 HOSTS = dataclasses.replace(DEMO, hosts=(*DEMO.hosts, HostSpec("r3", (("lan", "192.168.140.138/24"),))))
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 RATE = 20  # requests a second
@@ -42,7 +41,7 @@ def cluster(tmp_path_factory):
 def user(cluster, tmp_path_factory):
     user = pages.installed(cluster, tmp_path_factory.mktemp("user"), "")
     user.environment["ANSIBLE_STRATEGY"] = "free"
-    user.paste(QUICK_START)
+    user.paste(pages.QUICK_START)
     user.type(SITE)
     return user
 
@@ -70,7 +69,7 @@ def test_a_rolling_deploy_loses_no_request(cluster, user, manual):
     def list_pids():
         return {cluster.ssh(name, "hostname; systemctl show -p MainPID load").stdout for name in ("r1", "r2")}
 
-    files = {name: shown("rolling-deploy", f"# {name}") for name in ("deploy.yml", "release.yml")}
+    files = {name: shown("deploys#a-rolling-deploy", f"# {name}") for name in ("deploy.yml", "release.yml")}
     if manual == "1.4":
         files["deploy.yml"] = (pages.ROOT / "tests/vectors/offered/deploy.yml").read_text()
     for name, text in files.items():
@@ -83,16 +82,17 @@ def test_a_rolling_deploy_loses_no_request(cluster, user, manual):
 
 
 def test_a_drain_below_the_floor_changes_no_director(cluster, user):
-    output = user.type(f"! {typed('operate', 'drain_timeout')[0]} -e drain_floor=2")
+    output = user.type(f"! {typed('deploys#drain-a-server', 'drain_timeout')[0]} -e drain_floor=2")
     assert "nothing was changed" in " ".join(output.split())
     assert all(table(cluster, name).count("-w 1") == 2 for name in ("d1", "d2"))
 
 
 def test_a_server_is_added_and_another_removed(cluster, user):
     inventory, variables = user.folder / "inventory.yml", user.folder / "group_vars/all.yml"
-    staying = yaml.safe_load(shown("real-servers", "real_servers: ["))
+    staying = yaml.safe_load(shown("changes#remove-a-server", "real_servers: ["))
     with losing_nothing(user):
-        edit(inventory, lambda groups: groups.update(yaml.safe_load(shown("real-servers", "real_servers:\n"))))
+        added = yaml.safe_load(shown("changes#add-a-server", "real_servers:\n"))
+        edit(inventory, lambda groups: groups.update(added))
         assert "3 of 3 servers up" in user.type(SITE)
         edit(variables, lambda content: content["lvs_cluster"]["services"][0].update(staying))
         assert "2 of 2 servers up" in user.type(SITE)
@@ -112,5 +112,5 @@ def test_ansible_runner_plays_the_site_and_keeps_its_events(user):
 
 def test_a_stopped_director_does_not_block_a_weight(cluster, user):
     cluster.ssh("d2", "systemctl stop lvs-agent")
-    assert "no engine runs" in user.type(f"! {typed('operate', 'weight_value')[0]}")
+    assert "no engine runs" in user.type(f"! {typed('deploys#change-a-weight', 'weight_value')[0]}")
     assert cluster.ssh("d1", "lvs-agent weight").stdout == "192.168.140.137  weight 5\n"

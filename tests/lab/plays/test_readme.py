@@ -14,7 +14,7 @@ from pathlib import Path
 import pages
 import pytest
 
-README = pages.ROOT / "README.md"
+README = "README#install-run-and-test"
 ENTER = """set -e; root=$1; mount --bind "$root" "$root"; cd "$root"
 mount -t proc proc proc; mount --rbind /dev dev; mount --rbind /sys sys
 mkdir -p old; pivot_root . old; umount -l /old; cd /srv/checkout; exec bash -ec "$2"

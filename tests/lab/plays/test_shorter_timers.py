@@ -14,7 +14,6 @@ from netns import becomes
 
 pytestmark = pytest.mark.hosts
 
-QUICK_START = pages.SITE / "quickstart.md"
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 DIRECTORS = ("d1", "d2")
 RATE = 20  # requests a second
@@ -50,7 +49,7 @@ def user(cluster, tmp_path_factory):
     for name in ("r1", "r2"):
         serve(cluster, name)
     user = pages.installed(cluster, tmp_path_factory.mktemp("user"), "")
-    user.paste(QUICK_START)
+    user.paste(pages.QUICK_START)
     (user.folder / "group_vars/all.yml").write_text(EARLIER)
     user.type(SITE)
     return user
@@ -66,7 +65,7 @@ def list_problems(cluster, name):
 
 def test_one_play_loses_no_request(cluster, user):
     assert read_sysctls(cluster) == ["0", "0"]
-    user.paste(QUICK_START)
+    user.paste(pages.QUICK_START)
     with (user.folder / "group_vars/all.yml").open("a") as variables:
         variables.write("  virtual_router_id: 51\n")
     load = Load(cluster, user.home / "load.json", RATE)

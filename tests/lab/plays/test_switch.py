@@ -17,6 +17,10 @@ from pages import typed
 
 pytestmark = pytest.mark.hosts
 
+HEARTBEAT = "from-other-tools#heartbeat"
+IPVSADM = "from-other-tools#ipvsadm"
+LDIRECTORD = "from-other-tools#ldirectord"
+
 
 def lines(cluster, name="d1"):
     return sorted(old_tools.table(cluster, name).splitlines())
@@ -26,7 +30,7 @@ def adopt(cluster, home):
     """(a user who has adopted the cluster, what the play printed)."""
     user = pages.installed(cluster, home, "")
     (user.folder / "hosts").write_text((cluster.folder / "inventory.ini").read_text())
-    (line,) = typed("adopt", "ansible-playbook")
+    (line,) = typed("from-keepalived#adopt-a-running-cluster", "ansible-playbook")
     output = user.type(line)
     user.type("cp -n group_vars/directors.yml adopted/group_vars/")
     return user, output
@@ -45,8 +49,8 @@ def test_a_table_of_ipvsadm_by_direct_routing(tmp_path):
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
-            user.type(*typed("from-ipvsadm", "ansible-playbook"))
-            cluster.ssh("d1", *typed("from-ipvsadm", "systemctl"))
+            user.type(*typed(IPVSADM, "ansible-playbook"))
+            cluster.ssh("d1", *typed(IPVSADM, "systemctl"))
         print(f"ipvsadm by DR: {asked.figures}")
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
@@ -65,16 +69,16 @@ def test_ldirectord_alone_and_the_way_back(tmp_path):
         user, _output = adopt(cluster, tmp_path / "user")
 
         with old_tools.Asked(cluster, "10.9.0.80", tmp_path / "load.json") as asked:
-            for line in typed("from-ldirectord", "systemctl"):
+            for line in typed(LDIRECTORD, "systemctl"):
                 cluster.ssh("d1", line)
-            user.type(*typed("from-ldirectord", "ansible-playbook"))
+            user.type(*typed(LDIRECTORD, "ansible-playbook"))
         print(f"ldirectord by DR: {asked.figures}")
         assert asked.figures["failed"] == {}
         assert lines(cluster) == before
-        proof = cluster.ssh("d1", *typed("from-ldirectord", "--prove")).stdout
+        proof = cluster.ssh("d1", *typed(LDIRECTORD, "--prove")).stdout
         assert "the kernel's table already matches the converted configuration" in proof
 
-        user.type(typed("from-ldirectord", "ansible-playbook")[0] + " -e director_state=absent")
+        user.type(typed(LDIRECTORD, "ansible-playbook")[0] + " -e director_state=absent")
         cluster.ssh("d1", "systemctl enable --now ldirectord")
         becomes(lambda: lines(cluster), before, old_tools.READY)
         assert cluster.run(old_tools.GET_DR).stdout in ("r1", "r2")
@@ -93,7 +97,7 @@ def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
         assert lines(cluster) == before
 
         with old_tools.Asked(cluster, "10.9.0.81", tmp_path / "load.json") as asked:
-            for line in typed("from-heartbeat")[1:]:
+            for line in typed(HEARTBEAT)[1:]:
                 for own in dict.fromkeys(line.replace("192.0.2.80", each) for each in ("10.9.0.81", "10.9.1.254")):
                     user.type(own)
         print(f"heartbeat, ipfail and ldirectord by NAT: {asked.figures}")
@@ -101,7 +105,7 @@ def test_heartbeat_ipfail_and_ldirectord_by_nat(tmp_path):
         assert lines(cluster) == before
         assert old_tools.served(cluster) == {"r1", "r2"}
 
-        conversions = [*typed("from-heartbeat", "convert"), *typed("from-ldirectord", "convert", ">")]
+        conversions = [*typed(HEARTBEAT, "convert"), *typed(LDIRECTORD, "convert", ">")]
         for line in conversions:  # their exit status is 1: with differences
             result = cluster.ssh(
                 "d1", f"cd $(mktemp -d); mkdir group_vars; {line}; grep -r --exclude=saved .", check=False

@@ -15,7 +15,6 @@ import pytest
 from netns import wait
 
 pytestmark = pytest.mark.hosts
-PAGE = pages.SITE / "tutorial.md"
 READ_ONLY = ("lvs-agent status", "lvs-agent doctor")
 """The page tells the reader to wait for the results of these commands, so the test repeats them."""
 EXPECTED = {
@@ -41,7 +40,7 @@ EXPECTED = {
 def list_commands():
     """Return each command with the number of its step. A file of the page becomes a command that writes it."""
     commands = []
-    for step, section in enumerate(PAGE.read_text(encoding="utf-8").split("\n## ")):
+    for step, section in enumerate(pages.read("tutorial").split("\n## ")):
         for _indent, _fence, language, body in pages.FENCE.findall(section):
             if language == "yaml":
                 name = body.split()[1]

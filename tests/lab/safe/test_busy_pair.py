@@ -37,7 +37,7 @@ def cluster(tmp_path):
             serve(cluster, name)
         (tmp_path / "user").mkdir()
         user = pages.installed(cluster, tmp_path / "user", "")
-        user.paste(pages.SITE / "quickstart.md")
+        user.paste(pages.QUICK_START)
         user.type("ansible-playbook -i inventory.yml lvs.cluster.site")
         yield cluster
     finally:

@@ -24,7 +24,7 @@ CHANGES = {
     "interface": {"instance": {"interface": "eth1", "virtual_ipaddress": [f"{VIP}/24 dev eth0"]}},
     "virtual_ipaddress": {"instance": {"virtual_ipaddress": [f"{VIP}/24", "192.168.140.150/24"]}},
     "vrrp_mcast_group4": {"globals": {"vrrp_mcast_group4": "224.0.0.19"}},
-    # A backup that gets more than the master has so far would preempt it, as docs/change-rules.md says.
+    # A backup that gets more than the master has so far would preempt it.
     "priority": {"instance": {"priority": "{{ 250 if inventory_hostname == 'd1' else 195 }}"}},
     "back": {},
     "sync group": {"grouped": True},
@@ -62,7 +62,7 @@ def change(site, variables, *, has_election=False):
 
 @pytest.mark.parametrize("keyword", CHANGES)
 def test_a_keyword_of_the_adverts_changes_without_a_lost_request(site, keyword):
-    # keepalived returns a sync group with a new instance to BACKUP, as docs/change-rules.md says.
+    # keepalived returns a sync group with a new instance to BACKUP, as docs/internals/changes.md says.
     has_election = (site.variables["director_engine"], keyword) == ("keepalived", "sync group")
     change(site, CHANGES[keyword], has_election=has_election)
 

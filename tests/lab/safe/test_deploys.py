@@ -55,7 +55,7 @@ listen site
 
 def find_advice(proxy):
     """The directive with which the manual lets a proxy close its WebSockets."""
-    page = (pages.HOWTO / "rolling-deploy.md").read_text()
+    page = pages.read("deploys#clients-that-keep-their-connections")
     return page.partition(f"| {proxy} | `")[2].partition("`")[0]
 
 
@@ -124,7 +124,7 @@ class TestThreeServers:
         return [[name for name, address in SERVERS.items() if address in text] for text in drains]
 
     def test_a_bad_release_reaches_one_server_and_the_next_one_all(self, user):
-        (command,) = pages.typed("rolling-deploy", "drain_reload")
+        (command,) = pages.typed("deploys#clients-that-keep-their-connections", "drain_reload")
         first = self.read_pids(user)
         with failing_no_request(user):
             output = user.type(f"! {command} -e upstream={CLOSED_PORT} -e maintain_timeout=20")

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import pages
 import pytest
+import yaml
 from long_form import write_out
 from user_project import Project, make_group, read_blocks
 from variations import MISTAKES, add_other_services
@@ -27,7 +29,7 @@ def test_the_examples_of_other_services_pass(tmp_path):
     """One cluster has them all. The group and HTTPS both have port 443, so the group gets the other VIP."""
     project = Project(tmp_path, "readme")
     examples = [
-        write_out(block["lvs_cluster"]) for block in read_blocks("docs/howto/services.md") if "lvs_cluster" in block
+        write_out(yaml.safe_load(pages.shown(place, "lvs_cluster:"))["lvs_cluster"]) for place in pages.SERVICES
     ]
     https, database, _mysql, _mongodb, dns, group, ipv6 = examples  # the databases share a VIP
     project.variables["vault_check_password"] = "made-up"
@@ -50,7 +52,7 @@ def test_the_examples_of_other_services_pass(tmp_path):
 
 def test_the_example_of_a_dns_pool_passes(tmp_path):
     project = Project(tmp_path, "nat")
-    project.variables.update(read_blocks("docs/howto/dns.md")[0])
+    project.variables.update(read_blocks("dynamic-pools#servers-from-dns")[0])
     project.inventory["real_servers"] = make_group(r1="192.0.2.131", r2="192.0.2.132")
     assert project.run() == 0
     assert "TCP 192.0.2.80:80: served by r1, r2" in project.output
@@ -58,7 +60,7 @@ def test_the_example_of_a_dns_pool_passes(tmp_path):
 
 def test_the_example_of_a_cloud_passes(tmp_path):
     project = Project(tmp_path, "nat")
-    project.variables.update(read_blocks("docs/howto/clouds.md")[0], cloud_id="eni-1")
+    project.variables.update(read_blocks("clouds#a-floating-ip-on-aws")[0], cloud_id="eni-1")
     project.files["inventory.yml"] = {"directors": make_group(d1="10.7.0.1", d2="10.7.0.2")}
     assert project.run() == 0
     assert "10.7.0.100" in project.output

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import functools
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
 
+import pages
 import yaml
 from long_form import write_out
 
@@ -20,8 +20,8 @@ PLAYBOOK = ("ansible-playbook", "molecule/default/converge.yml")
 """The same without Molecule, which the tests' environment may lack."""
 
 
-def read_blocks(page):
-    return [yaml.safe_load(text) for text in re.findall(r"```yaml\n(.*?)```", (ROOT / page).read_text(), re.DOTALL)]
+def read_blocks(place):
+    return [yaml.safe_load(block.text) for block in pages.blocks(place) if block.language == "yaml"]
 
 
 def make_group(**addresses):
@@ -38,11 +38,11 @@ class Project:
                 "directors": make_group(d1="192.0.2.1", d2="192.0.2.2"),
                 "real_servers": make_group(r1="10.0.0.11", r2="10.0.0.12"),
             }
-            self.variables = read_blocks("docs/howto/nat.md")[0]
+            self.variables = read_blocks("forwarding#nat")[0]
         else:
-            page = {"readme": "README.md", "haproxy": "docs/howto/floating-address.md"}[example]
+            page = {"readme": pages.README_CLUSTER, "haproxy": "floating-ip#haproxy-or-nginx"}[example]
             self.inventory, self.variables = read_blocks(page)[:2]
-        scenario, converge = read_blocks("docs/howto/molecule.md")[:2]
+        scenario, converge = read_blocks("testing#a-copy-of-the-cluster-with-molecule")[:2]
         self.settings = converge[0]["vars"]
         self.files = {
             "inventory.yml": self.inventory,

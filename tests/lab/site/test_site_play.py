@@ -28,7 +28,6 @@ pytestmark = pytest.mark.hosts
 ROOT = Path(__file__).parents[3]
 INVENTORY = Path(__file__).parents[1] / "demo" / "inventory.yml"
 CONFIG = yaml.safe_load(INVENTORY.read_text())["all"]["children"]["directors"]["vars"]["director_config"]
-QUICK_START, README = pages.SITE / "quickstart.md", ROOT / "README.md"
 VIP = "192.168.140.140"
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 NOTHING = {"d1": 0, "d2": 0, "r1": 0, "r2": 0}
@@ -262,16 +261,16 @@ def user(cluster, tmp_path_factory):
     """Somebody who has the quick start's page and nothing else; the archive is the one that Galaxy would have."""
     home = tmp_path_factory.mktemp("user")
     user = pages.User(cluster, home)
-    user.paste(QUICK_START)
-    user.install(QUICK_START, pages.archive(home))
+    user.paste(pages.QUICK_START)
+    user.install(pages.archive(home))
     return user
 
 
 def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, before, user):
-    files = {block.caption: block.text for block in pages.blocks(QUICK_START) if block.caption}
-    assert files == {block.caption: block.text for block in pages.blocks(README) if block.caption}
+    files = {block.caption: block.text for block in pages.blocks(pages.QUICK_START) if block.caption}
+    assert files == {block.caption: block.text for block in pages.blocks(pages.README_CLUSTER) if block.caption}
     assert len(files["group_vars/all.yml"].splitlines()) <= 5
-    plays = [line for line in pages.commands(QUICK_START) if line.startswith("ansible-playbook")]
+    plays = [line for line in pages.commands(pages.QUICK_START) if line.startswith("ansible-playbook")]
     assert len(plays) == 2
     output = [user.type(line) for line in plays]
     warned = [line for line in "".join(output).splitlines() if "[WARNING]" in line and "Python interpreter" not in line]
@@ -279,13 +278,13 @@ def test_the_quick_start_as_it_is_written_makes_a_cluster_that_serves(cluster, b
     assert wait(lambda: set(serves(cluster) or ()) == {"r1", "r2"}, SETTLED, 0.5) is not None
     assert masters(cluster) == ["d1"]
     assert pages.changes(user.type(plays[-1])) == NOTHING
-    for line in pages.commands(QUICK_START):
+    for line in pages.commands(pages.QUICK_START):
         if line.startswith(("ssh", "ansible ")):
             user.type(line)
 
 
 def test_the_quick_start_s_last_words_put_every_host_back(cluster, before, user):
-    (words,) = re.findall(r"`(-e director_state=.*?)`", QUICK_START.read_text())
+    (words,) = re.findall(r"`(-e director_state=.*?)`", pages.read("upgrade#uninstall"))
     user.type(f"ansible-playbook -i inventory.yml lvs.cluster.site {words}")
     assert wait(lambda: differences(cluster, before) == {}, SETTLED, 1) is not None, differences(cluster, before)
 
@@ -293,7 +292,7 @@ def test_the_quick_start_s_last_words_put_every_host_back(cluster, before, user)
 @pytest.mark.needs("git")
 def test_a_git_repository_installs_as_well(cluster, user, tmp_path):
     other = pages.User(cluster, tmp_path / "other")
-    other.install(QUICK_START, f"git+file://{ROOT}")
+    other.install(f"git+file://{ROOT}")
     (there,) = (other.home / ".ansible/collections/ansible_collections/lvs").iterdir()
     assert {path.name for path in (there / "playbooks").iterdir()} == {p.name for p in (ROOT / "playbooks").iterdir()}
     assert "playbook: " in other.type("ansible-playbook --syntax-check -i localhost, lvs.cluster.site")

@@ -3,6 +3,9 @@
 """The manual's pages as somebody pastes them: files with a caption, and commands, in a folder outside of any checkout.
 
 The collection is installed there as a user does it, from a built archive or a git repository.
+
+A place in the manual is written like a link without `.md`: "forwarding" is a page, and "forwarding#nat" is one of its
+sections with the subsections. "README" is the repository's. A `Path` stands for that whole file.
 """
 
 from __future__ import annotations
@@ -16,8 +19,21 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).parents[3]
 SITE = ROOT / "docs"
-HOWTO = SITE / "howto"
+INSTALL = "floating-ip#install"
+QUICK_START = "load-balancer#set-it-up"
+README_CLUSTER = "README#a-load-balancer"
+SERVICES = (
+    "services#a-web-site",
+    "databases#behind-a-load-balancer",
+    "databases#mysql-and-mariadb",
+    "databases#other-checks-of-a-role",
+    "dns-and-udp#dns",
+    "services#a-group-of-addresses-and-ports",
+    "services#ipv6",
+)
+"""The sections whose first description shows a kind of service."""
 FENCE = re.compile(r"^( *)(`{3,})(.*?)\n(.*?)^\1\2$", re.MULTILINE | re.DOTALL)
+HEADING = re.compile(r"^(#+) (.+)", re.MULTILINE)
 RECAP = re.compile(r"^(\w+)\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 LOGIN = {"ANSIBLE_REMOTE_USER": "ops", "ANSIBLE_BECOME": "1"}
 """The lab's login, for the inventories of pages, which name none."""
@@ -31,10 +47,27 @@ class Block(NamedTuple):
     text: str
 
 
-def blocks(path):
-    """The blocks of a page in their order."""
+def read(place):
+    """Return the text of a page or of a section."""
+    if isinstance(place, Path):
+        return place.read_text(encoding="utf-8")
+    page, _, anchor = place.partition("#")
+    text = read((ROOT if page == "README" else SITE) / f"{page}.md")
+    if not anchor:
+        return text
+    # A comment in a block looks like a heading.
+    headings = list(HEADING.finditer(FENCE.sub(lambda block: " " * len(block[0]), text)))
+    matching = [one for one in headings if re.sub(r"[^\w -]", "", one[2].lower()).replace(" ", "-") == anchor]
+    assert len(matching) == 1, f"{page}.md has {len(matching)} sections #{anchor}"
+    start, level = matching[0].start(), len(matching[0][1])
+    end = next((one.start() for one in headings if one.start() > start and len(one[1]) <= level), None)
+    return text[start:end]
+
+
+def blocks(place):
+    """The blocks of a page or section in their order."""
     page_blocks = []
-    for indent, _fence, kind, body in FENCE.findall(path.read_text(encoding="utf-8")):
+    for indent, _fence, kind, body in FENCE.findall(read(place)):
         lines = [line[len(indent) :] for line in body.splitlines()]
         language, caption = kind.replace("{code-block}", "").strip(), ""
         if lines and lines[0].startswith(":caption:"):
@@ -45,21 +78,21 @@ def blocks(path):
     return page_blocks
 
 
-def commands(path):
-    """What a page says to type, line by line; lines that go on are one."""
-    text = "".join(block.text for block in blocks(path) if not block.language)
+def commands(place):
+    """What a page or section says to type, line by line; lines that go on are one."""
+    text = "".join(block.text for block in blocks(place) if not block.language)
     return [line.split("  # ")[0].strip() for line in text.replace("\\\n", " ").splitlines() if line.strip()]
 
 
-def shown(page, start):
-    """The first block of a how-to page that begins so."""
-    return next(block.text for block in blocks(HOWTO / f"{page}.md") if block.text.startswith(start))
+def shown(place, start):
+    """The first block of a page or section that begins so."""
+    return next(block.text for block in blocks(place) if block.text.startswith(start))
 
 
-def typed(page, *words):
-    """The commands of a how-to page that have all these words; there is at least one."""
-    matching = [line for line in commands(HOWTO / f"{page}.md") if all(word in line for word in words)]
-    assert matching, f"{page}.md has no command with {words}"
+def typed(place, *words):
+    """The commands of a page or section that have all these words; there is at least one."""
+    matching = [line for line in commands(place) if all(word in line for word in words)]
+    assert matching, f"{place} has no command with {words}"
     return matching
 
 
@@ -99,13 +132,13 @@ class User:
             "ANSIBLE_TIMEOUT": "60",
         }
 
-    def paste(self, path):
-        """Write the files of a page."""
-        for block in blocks(path):
+    def paste(self, place):
+        """Write the files of a page or section."""
+        for block in blocks(place):
             if block.caption:
-                place = self.folder / block.caption
-                place.parent.mkdir(exist_ok=True)
-                place.write_text(block.text, encoding="utf-8")
+                path = self.folder / block.caption
+                path.parent.mkdir(exist_ok=True)
+                path.write_text(block.text, encoding="utf-8")
 
     def type(self, command, check=True):
         """One line in a shell, in the lab's namespace: what it printed."""
@@ -116,9 +149,9 @@ class User:
         assert process.returncode == 0 or not check, f"{command}: {process.stdout}"
         return process.stdout
 
-    def install(self, path, source):
-        """The page's command that installs the collection, from where this test has it."""
-        (command,) = [line for line in commands(path) if line.startswith("ansible-galaxy collection install")]
+    def install(self, source):
+        """The manual's command that installs the collection, from where this test has it."""
+        (command,) = [line for line in commands(INSTALL) if line.startswith("ansible-galaxy collection install")]
         assert " ./ " in command
         self.type(command.replace(" ./ ", f" {source} "))
 
@@ -126,8 +159,8 @@ class User:
 def installed(cluster, home, inventory):
     """A user with the collection, the manual's ansible.cfg, and this inventory.yml."""
     user = User(cluster, home)
-    user.install(SITE / "quickstart.md", archive(home))
-    (user.folder / "ansible.cfg").write_text(shown("fleets", "# ansible.cfg"))
+    user.install(archive(home))
+    (user.folder / "ansible.cfg").write_text(shown(INSTALL, "# ansible.cfg"))
     (user.folder / "inventory.yml").write_text(inventory)
     return user
 

@@ -25,7 +25,7 @@ SWITCHES = ("br0", "br1")
 
 def read_example() -> dict:
     """The README's `lvs_cluster`, in the long form."""
-    (text,) = (block.text for block in pages.blocks(pages.ROOT / "README.md") if block.caption == "group_vars/all.yml")
+    (text,) = (block.text for block in pages.blocks(pages.README_CLUSTER) if block.caption == "group_vars/all.yml")
     return write_out(yaml.safe_load(text)["lvs_cluster"])
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/floating-address.md on whole hosts, with this machine's programs as their services."""
+"""The manual's recipes for a floating IP on whole hosts, with this machine's programs as their services."""
 
 from __future__ import annotations
 

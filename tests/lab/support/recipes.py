@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/floating-address.md on two hosts as namespaces, with real HAProxy and PostgreSQL."""
+"""The manual's recipes for a floating IP on two hosts as namespaces, with real HAProxy and PostgreSQL."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, peer_link, render
 from long_form import write_out
 from netns import Host, bridge, plug, wait
-from pages import HOWTO, blocks, shown
+from pages import blocks, read, shown
 from service_servers import AS_POSTGRES, PGBIN
 from speaker import ENVIRONMENT
 
 VIP = "10.7.0.100"
 AGENT = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent")
 ADDRESSES = {"d1": "10.7.0.1", "d2": "10.7.0.2"}
-PAGE = HOWTO / "floating-address.md"
-MONITOR_URI, LOCATION = re.findall(r"^\| (?:HAProxy|nginx) \| `(.*?)` \|", PAGE.read_text(), re.MULTILINE)
+PAGE = "floating-ip#haproxy-or-nginx"
+MONITOR_URI, LOCATION = re.findall(r"^\| (?:HAProxy|nginx) \| `(.*?)` \|", read(PAGE), re.MULTILINE)
 PROXY = f"""defaults
  mode http
  timeout client 5s
@@ -39,7 +39,7 @@ frontend f
 NGINX = f"""daemon off; pid /run/NAME/nginx.pid; events {{ }}
 http {{ access_log off; server {{ listen 80; {LOCATION} location = / {{ return 200 NAME; }} }} }}
 """
-DATABASE_SETTINGS = shown("floating-address", "listen_addresses")
+DATABASE_SETTINGS = shown("databases#postgresql-with-a-standby", "listen_addresses")
 ACCESS_RULES = "local all all trust\nhost replication all all trust\nhost all all all scram-sha-256\n"
 IS_PRIMARY = "psql -h /run/{name} -U postgres -Atc 'select pg_is_in_recovery()' | grep -q f"
 SCRIPTS = {
@@ -47,11 +47,18 @@ SCRIPTS = {
     "primary": IS_PRIMARY,
     "apiserver": "curl -fsk https://127.0.0.1:6443/readyz",
 }
-MARKS = {"proxy": "unit: haproxy", "primary": "login: vip", "leader": "patroni: true", "apiserver": "port: 6443"}
+RECIPES = {
+    "proxy": (PAGE, "unit: haproxy"),
+    "primary": ("databases#postgresql-with-a-standby", "login: vip"),
+    "leader": ("databases#patroni", "patroni: true"),
+    "apiserver": ("tracking#a-kubernetes-api-server", "port: 6443"),
+}
+"""The section of each recipe, and a text that marks its block."""
 
 
 def find_recipe(check):
-    return next(block for block in blocks(PAGE) if MARKS[check] in block.text)
+    section, mark = RECIPES[check]
+    return next(block for block in blocks(section) if mark in block.text)
 
 
 def description(check, script=None, address=VIP):

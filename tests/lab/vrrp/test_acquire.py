@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipe of docs/howto/clouds.md with two agents. `aws` is a stand-in that calls a mock API on the loopback
+"""The recipe of docs/clouds.md with two agents. `aws` is a stand-in that calls a mock API on the loopback
 interface of each director; no namespace here has a route out.
 """
 
@@ -18,13 +18,13 @@ import pytest
 import yaml
 from long_form import write_out
 from netns import SLOWER, wait
-from pages import HOWTO, blocks
+from pages import blocks
 from recipes import render_file
 from vrrp_segment import cable, segment
 
 pytestmark = pytest.mark.netns(limit=120)
 
-PAGE = yaml.safe_load(blocks(HOWTO / "clouds.md")[0].text)
+PAGE = yaml.safe_load(blocks("clouds#a-floating-ip-on-aws")[0].text)
 (INSTANCE,) = write_out({**PAGE["lvs_cluster"], "vip": "10.7.0.100/24"})["vrrp_instances"]
 AWS = """#!/bin/sh
 id -un >>{folder}/users

@@ -296,14 +296,14 @@ class World(Cluster):
         return ()
 
     def _forget_unavailable(self):
-        """A limit in docs/guarantees.md: nobody knows that these were missed, so a director with them must stay."""
+        """A limit in docs/failover.md: nobody knows that these were missed, so a director with them must stay."""
         for name, number in self.missed:
             having = (each for each in self.machines.values() if number in each.kernel.connections)
             if not any(self.is_link_open(self.nodes[name], each) and not each.is_stuck("peers") for each in having):
                 self.connections.pop(number, None)
 
     def _is_unprotected(self, name, number):
-        """A limit in docs/guarantees.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
+        """A limit in docs/failover.md: the sync daemon has not sent it yet, and nft is still setting the filter."""
         is_young = (self._count_opened - number) * STEP <= SYNC_DELAY
         return is_young and self.now - self.machines[name].surprised_at < NFT_SECONDS + 0.002
 

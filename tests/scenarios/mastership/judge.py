@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares a run with the peer link to the same run with plain VRRP. docs/guarantees.md has the promises.
+"""Compares a run with the peer link to the same run with plain VRRP. docs/failover.md has the guarantees.
 
 Each rule yields its violations, whose first word names the rule.
 """

@@ -1,18 +1,18 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/clouds.md. The providers' tools are shell functions, and PATH is empty."""
+"""The recipes of docs/clouds.md. The providers' tools are shell functions, and PATH is empty."""
 
 from __future__ import annotations
 
 import re
 import subprocess
-from pathlib import Path
 
+import pages
 import pytest
 import yaml
 
-PAGE = (Path(__file__).parents[3] / "docs/howto/clouds.md").read_text(encoding="utf-8")
-SCRIPT = yaml.safe_load(PAGE.split("```")[1].removeprefix("yaml"))["director_scripts"][0]["content"]
+PAGE = pages.read("clouds")
+SCRIPT = yaml.safe_load(pages.blocks("clouds#a-floating-ip-on-aws")[0].text)["director_scripts"][0]["content"]
 AWS = """
 sleep() { echo own >holder; }
 aws() {

@@ -8,9 +8,9 @@ On hosts: tests/lab/plays/test_pages.py, and the quick start in tests/lab/site/t
 from __future__ import annotations
 
 import re
-import sys
 from pathlib import Path
 
+import pages
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, inner_clients, render
@@ -19,9 +19,6 @@ from plugin_utils.inventories import inventory, inventory_of_pages
 from lvs_agent.cli.commands import COMMANDS
 
 ROOT = Path(__file__).parents[3]
-sys.path.append(str(ROOT / "tests" / "lab" / "support"))
-import pages  # noqa: E402
-
 PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
 DESCRIBED = [
     pytest.param(block.text, id=f"{path.stem}-{number}")
@@ -41,7 +38,7 @@ def test_a_cluster_that_is_shown_has_no_mistake(text):
 
 
 def test_the_long_form_that_is_shown_is_what_the_short_form_chooses():
-    (text,) = (block.text for block in pages.blocks(pages.SITE / "description.md") if "lvs_cluster:" in block.text)
+    (text,) = (block.text for block in pages.blocks("configuration#the-long-form") if "lvs_cluster:" in block.text)
     short = {"vip": "192.0.2.80/24", "name": "WEB", "services": [{"type": "http", "real_servers": "web"}]}
     shown, chosen = (
         render.of_host(each, "d1", inventory_of_pages(each), "lvs_cluster").text
@@ -50,14 +47,16 @@ def test_the_long_form_that_is_shown_is_what_the_short_form_chooses():
     assert shown == chosen
 
 
-@pytest.mark.parametrize("path", sorted(pages.HOWTO.glob("*.md")), ids=lambda path: path.stem)
-def test_a_how_to_shows_the_short_form(path):
+@pytest.mark.parametrize(
+    "path", [path for path in PAGES if path.name != "configuration.md"], ids=lambda path: path.stem
+)
+def test_other_pages_show_the_short_form(path):
     texts = [block.text for block in pages.blocks(path) if block.language == "yaml"]
     assert [text for text in texts if re.search("^  (vrrp_instances|virtual_servers):", text, re.MULTILINE)] == []
 
 
 def test_the_recipe_for_ipv6_gets_no_warning():
-    (text,) = (block.text for block in pages.blocks(pages.HOWTO / "services.md") if "2001:db8::80" in block.text)
+    (text,) = (block.text for block in pages.blocks("services#ipv6") if "2001:db8::80" in block.text)
     outcome = check.check_all(inventory(yaml.safe_load(text)["lvs_cluster"]))
     assert [*outcome.cluster_warnings, *(one for each in outcome.warnings.values() for one in each)] == []
 

@@ -8,6 +8,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
+import pages
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain
@@ -284,9 +285,9 @@ def test_no_guess_for_a_host_that_is_not_in_the_group_of_the_directors():
 
 
 def test_the_manual_s_shared_address() -> None:
-    """docs/howto/shared-address.md as it stands there, with a key."""
-    page = (Path(__file__).parents[3] / "docs/howto/shared-address.md").read_text(encoding="utf-8")
-    text = page.partition("```yaml\n")[2].partition("```")[0].replace("{{ vault_peer_key }}", "0123456789abcdef" * 2)
+    """One VIP on all directors, as it stands in the manual, with a key."""
+    text = pages.shown("scale-out#one-vip-on-all-directors", "lvs_cluster:")
+    text = text.replace("{{ vault_peer_key }}", "0123456789abcdef" * 2)
     for host in ("d1", "d2"):
         rendering = of_host(yaml.safe_load(text)["lvs_cluster"], host, inventory(), "lvs_cluster")
         assert (rendering.errors, rendering.notes) == ([], [])

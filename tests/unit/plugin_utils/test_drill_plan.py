@@ -59,7 +59,7 @@ def test_a_plan():
     assert [drill.unconfirmed for drill in plan.drills] == [[], ["Anna"], []]
 
 
-@pytest.mark.parametrize("page", ["docs/howto/drills.md", "roles/drill/README.md"])
+@pytest.mark.parametrize("page", ["docs/testing.md", "roles/drill/README.md"])
 def test_the_plan_that_the_manual_shows(page):
     text = (ROLE.parents[1] / page).read_text(encoding="utf-8")
     (source,) = [one for one in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "\ndrills:" in "\n" + one]

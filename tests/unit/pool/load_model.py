@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Servers of different speed under one load, whose weights follow what their agents say.
 
-`python tests/unit/pool/load_model.py` draws the picture of docs/howto/load.md.
+`python tests/unit/pool/load_model.py` draws the picture of docs/internals/balancing.md.
 """
 
 from __future__ import annotations

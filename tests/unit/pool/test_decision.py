@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 
+import pages
 import pytest
 
 from lvs_agent.pool.decision import RULES, Circumstances, Pin, decide
@@ -81,5 +81,5 @@ def test_every_reason_has_a_rule():
 
 
 def test_the_manual_explains_every_reason():
-    page = (Path(__file__).parents[3] / "docs/howto/operate.md").read_text()
+    page = pages.read("troubleshooting#why-a-server-has-its-weight")
     assert [reason for reason in ServerReason if f"| `{reason.value}` |" not in page] == []

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import pages
 import pytest
 
 from lvs_agent.cli import main as cli
@@ -61,8 +62,7 @@ def rows(output) -> dict:
 
 
 def test_the_manual_s_example_prints_what_it_shows(tmp_path, monkeypatch, capsys):
-    page = (Path(__file__).parents[3] / "docs/howto/simulate.md").read_text(encoding="utf-8")
-    command, _, shown = page.split("```\n")[1].partition("\n")
+    command, _, shown = pages.blocks("testing#simulate-a-change")[0].text.partition("\n")
     servers = "".join(
         f"real_server 192.0.2.{11 + n} 443 {{\nweight {w}\nTCP_CHECK {{\n}}\n}}\n" for n, w in enumerate((1, 1, 1, 2))
     )

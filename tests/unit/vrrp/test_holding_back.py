@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import itertools
 import re
-from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+import pages
 import pytest
 from scenarios.directors.processes import LoneLoop
 
@@ -244,12 +244,7 @@ def test_every_reason_has_a_rule_and_the_table_is_complete() -> None:
 
 
 def test_the_manual_has_the_reasons_in_their_order() -> None:
-    page = (
-        (Path(__file__).parents[3] / "docs" / "failover.md")
-        .read_text()
-        .partition("### The reasons")[2]
-        .partition("\n#")[0]
-    )
+    page = pages.read("internals/mastership#the-reasons")
     assert re.findall(r"^\| `([a-z-]+)` \|", page, re.MULTILINE) == [reason.value for reason in RULES]
 
 
@@ -261,7 +256,7 @@ def switch(host, reason, *, is_on) -> None:
 
 
 def expect_priority(reasons) -> int:
-    """As docs/failover.md says it."""
+    """As docs/internals/mastership.md says it."""
     if Reason.TAKEOVER in reasons:
         return 1 if Reason.STOPPING in reasons else 254
     if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
