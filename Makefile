@@ -89,7 +89,7 @@ interop: setup         # our agent on one segment with keepalived, and with FRR 
 	@LVS_INTEROP=$(CURDIR)/tests/lab/interop/keepalived.md python -m pytest -q tests/lab/vrrp/test_vrrp_interop.py
 	@LVS_INTEROP_FRR=$(CURDIR)/tests/lab/interop/frr.md python -m pytest -q tests/lab/interop/test_vrrp_frr.py
 
-bench: setup           # beside keepalived and HAProxy on a quiet machine; renews docs/benchmarks.md (an hour); BENCH=--help
+bench: setup           # beside keepalived and HAProxy on a quiet machine; renews tests/bench/results.md (an hour); BENCH=--help
 	@tools/setup newkernel
 	@cd tests && python -m bench.report $(BENCH)
 
@@ -159,7 +159,7 @@ docs:                  # the documentation site, in build/docs; warnings are err
 	@tools/setup venv
 	@tools/docs
 
-deb:                   # the Debian packages of the agent, in build/ (docs/howto/install.md)
+deb:                   # the Debian packages of the agent, in build/ (docs/install.md)
 	@tools/build-deb
 
 build/lvs-agent:       # a script that runs the agent from this checkout
