@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The recipes of docs/howto/one-host.md as pasted, with real systemd and real services, beside keepalived's usual file."""
+"""The recipes of docs/one-host.md as pasted, with real systemd and real services, beside keepalived's usual file."""
 
 from __future__ import annotations
 
