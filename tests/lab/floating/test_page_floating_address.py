@@ -62,7 +62,8 @@ def test_a_misspelt_unit_is_refused_in_check_mode(user):
 
 def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     output = user.type(typed(PAGE, "-i inventory.yml lvs.cluster.site")[0])
-    assert "handshakes completed, but no response tested, for TCP 10.7.0.100:80" in output
+    assert "the cluster serves" in output
+    assert "handshakes completed, but no response tested" not in output
     assert "real_servers" not in "".join(line for line in output.splitlines() if "WARNING" in line)
     assert wait(lambda: len(holders(user.cluster)) == 1, 20, 0.5) is not None
     assert "ip_vs" not in user.cluster.ssh("d1", "cat /proc/modules").stdout
