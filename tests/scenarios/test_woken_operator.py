@@ -85,6 +85,18 @@ def test_both_hosts_tell_why_the_backup_could_not_take_over(rest, fault, line):
         assert d1.list_problems() == []
 
 
+def test_a_master_of_one_vip_is_reported_if_it_cannot_take_over_another():
+    vips = [{"address": f"192.0.2.{last}/24", "track": {"path": "/health", "port": last}} for last in (80, 81)]
+    vips[1]["track"]["fail_open"] = True
+    with floating.start(vip=vips, track="null") as (site, d1, d2):
+        run_check = d1.run_check
+        refused = (RESPONSE_TIME, Outcome(False, "refused", kind=FailureKind.REFUSED))
+        d1.run_check = lambda check: refused if check.endpoint.port == 81 else run_check(check)
+        site.run(2 * BOUND)
+        assert "MASTER serves VIP_192.0.2.80; cannot take over" in read_directors(d2)[1]
+        assert d2.list_problems() == ["no-backup"]
+
+
 def test_a_partner_that_tells_nothing_of_itself_is_judged_by_its_roles(monkeypatch):
     encode = wire.encode
 

@@ -20,7 +20,13 @@ from .status_parts import read_instances, read_services
 from .status_words import name_service
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Announced, ProblemRow, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
+        Announced,
+        Director,
+        Peers,
+        ProblemRow,
+        Status,
+    )
 
 
 def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
@@ -141,7 +147,8 @@ def _of_link(status: Status) -> Iterator[Finding]:
         elif not director["same_services"]:
             text = f"the director {name} has other virtual services: connections are not handed over"
             yield make_finding("director-differs", name, text)
-        is_unable = director.get("state") in ("BACKUP", "FAULT") and not director["can_take_over"]
+        is_backup = director.get("state") in ("BACKUP", "FAULT") or _lacks_vips(director, peers)
+        is_unable = is_backup and not director["can_take_over"]
         if is_unable and director["obstacle"] not in (REPLICA_TEXT, READ_ONLY_TEXT) and not director["returning"]:
             title = f"{director['host']} ({name})" if director["host"] else name
             yield make_finding("no-backup", name, f"the director {title} cannot take over: {director['obstacle']}")
@@ -161,6 +168,11 @@ def _of_link(status: Status) -> Iterator[Finding]:
     for address, share in (peers.get("shares") or {}).items():
         if share["trouble"]:
             yield make_finding("share-failed", address, f"{address}: {share['trouble']}")
+
+
+def _lacks_vips(director: Director, peers: Peers) -> bool:
+    """Return whether a master of some instances is this director's backup for others."""
+    return director.get("state") == "MASTER" and not set(peers["here"]["master_of"]) <= set(director["master_of"])
 
 
 def _of_segment(status: Status) -> Iterator[Finding]:
