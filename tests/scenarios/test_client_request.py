@@ -16,7 +16,7 @@ from .directors.servers import RESPONSE_TIME
 from .test_best_host import ERRORS, HEALTH, PASSES, WHOLE_OFFER, Host, start
 
 NAMED = "{path: /health, probe: {path: /shop}}"
-HANGS = 0
+HANGS, CLOSES = 0, 444
 """In place of a status."""
 
 
@@ -33,6 +33,8 @@ def _pages(monkeypatch):
         host = next(others, host)
         if host.page_status == HANGS:
             return check.endpoint.timeout, Outcome(False, "timeout", kind=FailureKind.SILENT)
+        if host.page_status == CLOSES:
+            return RESPONSE_TIME, Outcome(False, "closed without a response")
         if host.page_status == MISDIRECTED:
             return RESPONSE_TIME, Outcome(False, "a TLS alert", status=MISDIRECTED)
         return RESPONSE_TIME, evaluate_response(url, host.page_status, "", b"")
@@ -52,7 +54,6 @@ def list_critical(host):
     [
         (HEALTH, 503, 15),
         (HEALTH, HANGS, 52),
-        (HEALTH, 403, 17),
         (HEALTH, 404, 17),
         (NAMED, 404, 15),
         ("80", 502, 15),
@@ -79,7 +80,9 @@ def test_a_site_that_fails_on_all_hosts_moves_nothing(seconds):
         assert (site.list_masters(), list_critical(master)) == ([], [])
 
 
-@pytest.mark.parametrize(("before", "after"), [(200, 302), (200, 401), (200, MISDIRECTED), (404, 404), (503, 503)])
+@pytest.mark.parametrize(
+    ("before", "after"), [(200, 302), (200, 401), (200, 403), (200, MISDIRECTED), (404, 404), (503, 503)]
+)
 def test_a_site_without_a_plain_front_page_raises_nothing(monkeypatch, before, after):
     monkeypatch.setattr(Host, "page_status", before)
     with start() as (site, master, backup):
@@ -129,13 +132,31 @@ def test_a_page_that_all_hosts_have_given_up_is_forgotten():
         assert site.list_masters() == master.list_problems() == backup.list_problems() == []
 
 
-def test_a_new_tracker_knows_that_the_host_has_lost_its_page():
+@pytest.mark.parametrize("event", [lambda host: host.kill("tracker"), lambda host: host.reload(host.text + "\n#")])
+def test_a_lost_page_stays_a_fault_through_a_new_tracker_and_a_reload(event):
     with start() as (site, master, backup):
         master.page_status = 404
-        master.kill("tracker")
         site.await_holder(backup)
+        event(master)
+        for _second in range(15):
+            site.run(1)
+            assert "last-resort" in master.list_problems()
+
+
+def test_a_lost_page_stays_a_fault_after_the_partner_has_not_admitted_this_host():
+    with start() as (site, master, backup):
+        master.page_status, backup.page_status = 404, 403
+        site.run(20)
+        backup.page_status = 200
+        site.await_holder(backup)
+
+
+def test_a_site_that_admits_only_other_hosts_raises_nothing(monkeypatch):
+    monkeypatch.setattr(Host, "page_status", CLOSES)
+    with start() as (site, master, backup):
+        backup.page_status = 200
         site.run(30)
-        assert "404, but the site on" in str(master.read_status()["problems"])
+        assert site.list_masters() == master.list_problems() == []
 
 
 def test_a_rate_limit_moves_nothing_until_no_request_gets_through():
@@ -187,7 +208,7 @@ def test_a_check_of_a_role_keeps_the_vip_and_the_probe_reports_its_site():
         assert site.list_masters() == []
 
 
-@pytest.mark.parametrize(("status", "gives_errors"), [(200, False), (503, True)])
+@pytest.mark.parametrize(("status", "gives_errors"), [(200, False), (404, False), (503, True)])
 def test_clients_get_errors_only_if_their_request_does(monkeypatch, status, gives_errors):
     """That makes a former master reset its busy connections at once."""
     situations, make = [], moves.Situation

@@ -53,7 +53,7 @@ class Outcome(NamedTuple):
     kind: FailureKind = FailureKind.BAD_RESPONSE
     """How the attempt has failed. It means nothing after a success."""
     status: int = 0
-    """The HTTP status code, if it is the reason of the failure, or one of MISSING_PAGE that is accepted."""
+    """The HTTP status code, if it is the reason of the failure, or an accepted NOT_FOUND."""
     is_equal: bool = False
     """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
     is_read_only: bool = False
@@ -67,8 +67,7 @@ class Outcome(NamedTuple):
 
 MISDIRECTED = 421
 """The status of a failure also if a TLS server has turned away a client that names no site."""
-MISSING_PAGE = (403, 404)
-"""Web servers give the first for an empty directory."""
+NOT_FOUND = 404
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
 """A database ran the query, and its answer is no."""
 OUTRANKED = Outcome(False, "it commits no writes now, and another server does", kind=FailureKind.STANDBY)

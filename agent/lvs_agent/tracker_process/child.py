@@ -256,7 +256,10 @@ class Tracker:
     def _judge_client_request(
         self, name: str, own: ClientCondition, attempted: Outcome, outcome: Outcome
     ) -> Outcome | None:
-        """Return the outcome that counts. outcome: the attempt's, or what the application's sockets show instead."""
+        """Return the outcome that counts; None also until the partners have responded, if it depends on them.
+
+        outcome: the attempt's, or what the application's sockets show instead.
+        """
         if own.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED:
             return None
         if own.is_named:
@@ -267,8 +270,9 @@ class Tracker:
         partners = self._comparisons.get((name, own), {})
         judgement = judge_response(outcome, partners, has_passed=has_passed, had_page=name in self._had_page)
         self._had_page = self._had_page | {name} if judgement.had_page else self._had_page - {name}
-        self._compare(name, own, is_wanted=judgement.asks_partners and self._should_serve(name))
-        return judgement.outcome
+        asks_partners = judgement.asks_partners and bool(own.partners) and self._should_serve(name)
+        self._compare(name, own, is_wanted=asks_partners)
+        return None if asks_partners and not partners else judgement.outcome
 
     def _compare(self, name: str, own: ClientCondition, *, is_wanted: bool) -> None:
         """Begin or end the same request to the partners."""

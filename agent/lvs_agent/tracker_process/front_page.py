@@ -4,6 +4,9 @@
 
 A working site may have no page there: HAProxy then gives 503, and an API 404. So a response is a fault only if the site
 is known to have the page, from this host's earlier responses or from those of a linked host.
+
+A host asks itself from 127.0.0.1, and its partners from another address. An allow-list can treat these differently, so
+its responses are never compared: status 403, and a connection that is closed without a response.
 """
 
 from __future__ import annotations
@@ -11,7 +14,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ..checks.outcome import MISDIRECTED, MISSING_PAGE, Outcome
+from ..checks.outcome import MISDIRECTED, NOT_FOUND, Outcome
+from ..failure_kind import FailureKind
 
 
 class Judgement(NamedTuple):
@@ -33,8 +37,9 @@ def judge_response(own: Outcome, partners: Mapping[str, Outcome], *, has_passed:
     if own.status == MISDIRECTED:
         return Judgement(Outcome(True, "not served without the site's name") if has_passed else None, had_page)
     if not own.ok:
-        return Judgement(own if has_passed else None, had_page, asks_partners=not has_passed)
-    if own.status not in MISSING_PAGE:
+        may_be_allow_list = own.kind is FailureKind.BAD_RESPONSE and not own.status
+        return Judgement(own if has_passed else None, had_page, asks_partners=not (has_passed or may_be_allow_list))
+    if own.status != NOT_FOUND:
         return Judgement(own, had_page=True)
     return _judge_lost_page(own, partners) if had_page else Judgement(own, had_page=False)
 
@@ -48,5 +53,5 @@ def _judge_lost_page(own: Outcome, partners: Mapping[str, Outcome]) -> Judgement
         if outcome.ok:
             lost = own._replace(ok=False, text=f"{own.text}, but {label} has the page")
             return Judgement(lost, had_page=True, asks_partners=True)
-    is_gone_everywhere = any(outcome.status in MISSING_PAGE for outcome in partners.values())
+    is_gone_everywhere = any(outcome.status == NOT_FOUND for outcome in partners.values())
     return Judgement(own, had_page=not is_gone_everywhere, asks_partners=not is_gone_everywhere)

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..checks.outcome import Outcome
+from ..checks.outcome import NOT_FOUND, Outcome
 from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
 from ..plan.track_checks import ClientCondition
@@ -50,7 +50,7 @@ class Result(NamedTuple):
     lineage: Lineage | None = None
     """The last one that the server has told, until its condition is down without one."""
     is_error: bool = False
-    """The last attempt got a bad response, as opposed to silence or a refusal."""
+    """The last attempt got a bad response, as opposed to silence, a refusal or a missing page."""
     remedy: str = ""
     """For the way in which the last attempt has failed, if that is known."""
     status: int = 0
@@ -131,7 +131,7 @@ class Verdicts:
             passed_at=now if success else before.passed_at,
             success=outcome if success else before.success,
             lineage=outcome.lineage or (before.lineage if score.up and not success else None),
-            is_error=not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE,
+            is_error=not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE and outcome.status != NOT_FOUND,
             remedy="" if outcome.ok or is_standby else suggest_remedy(outcome.kind, outcome.status),
             status=outcome.status,
             limited_until=now + LIMIT_MEMORY if success and before.status == LIMIT_STATUS else before.limited_until,
@@ -185,7 +185,10 @@ class Verdicts:
         return self._results[name, condition].grade.has_passed
 
     def list_giving_errors(self) -> frozenset[str]:
-        """The failing checks whose client's request gets bad responses. A health page can fail while the site works."""
+        """The failing checks whose client's request gets bad responses.
+
+        A health page can fail while the site works, and so can a page that is only missing.
+        """
         fitness = self.list_fitness()
         return frozenset(
             name
