@@ -57,7 +57,8 @@ def main(arguments: list[str], namespace: str | None = None) -> int:
         return main(arguments, config.document.net_namespace)
     if not keeps_vrrp:
         _release_vrrp(config.document, path)
-    _delete_share_rules(config.document, path)
+    if not handover_file.serves("peers", path):
+        _delete_peers_rules(config.document)
     _delete_tables(config.document)
     _release_finishing(path)
     print(_KEPT if keeps_vrrp else "nothing of it is left on this host")
@@ -146,14 +147,17 @@ def _release_vrrp(document: model.Document, path: str) -> None:
     sysctls.restore(handover_file.last_report("vrrp", path))
 
 
-def _delete_share_rules(document: model.Document, path: str) -> None:
-    """Delete the nftables tables of active_active, unless the peers process lives to do it. path: the handover file."""
+def _delete_peers_rules(document: model.Document) -> None:
+    """Delete the rules of active_active, and the filters of a takeover or a partition, which drop packets."""
+    from ..peers.takeover_filter_io import Rules  # noqa: PLC0415 - see main
+    from ..plan import peers as plan_peers  # noqa: PLC0415 - see main
     from ..plan import shares as plan_shares  # noqa: PLC0415 - see main
     from ..shares import lease_io  # noqa: PLC0415 - see main
 
-    if not handover_file.serves("peers", path):
-        for shared in plan_shares.plan(document):
-            lease_io.delete_tables(shared.rules.table)
+    for shared in plan_shares.plan(document):
+        lease_io.delete_tables(shared.rules.table)
+    if plan_peers.is_configured(document):
+        Rules().remove_leftovers()
 
 
 def _delete_tables(document: model.Document) -> None:

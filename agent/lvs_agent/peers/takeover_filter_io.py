@@ -7,14 +7,11 @@ from __future__ import annotations
 import contextlib
 import logging
 import os
-from typing import TYPE_CHECKING
 
 from ..programs_io import TIMED_OUT, run_program
 from ..system.nftables_io import INET, lacks_rules
 from .partition_filter import TABLE, PartitionFilter
-
-if TYPE_CHECKING:
-    from .takeover_filter import TakeoverFilter
+from .takeover_filter import TakeoverFilter
 
 log = logging.getLogger("peers")
 
@@ -95,8 +92,9 @@ class Rules:
             self._by = tuple(program for program in self._by if _remove(program, self._wanted) is None)
         return not self._by
 
-    def remove_leftovers(self, *kinds: TakeoverFilter | PartitionFilter) -> None:
-        """Remove rules of these kinds that a killed process may have left."""
+    def remove_leftovers(self) -> None:
+        """Remove the rules of both filters that a killed process may have left."""
+        kinds = (PartitionFilter(), TakeoverFilter())
         if not _run(("nft", "; ".join(kind.nft_removal() for kind in kinds))):
             self._failing.add("nft")
             for program in _find_legacy_programs():

@@ -19,12 +19,12 @@ from ..ipvs.sysctls_io import schedules_any_segment
 from ..peers import gate, partition_filter, returning, takeover
 from ..peers.partition_filter import PartitionFilter
 from ..peers.returning import Peer, PeerState
-from ..peers.takeover_filter import TakeoverFilter
 from ..table_keeper import Done, TableKeeper
 from .exchange import TransferProgress
 
 if TYPE_CHECKING:
     from ..loop import Loop
+    from ..peers.takeover_filter import TakeoverFilter
     from ..peers.takeover_filter_io import Rules
     from ..plan.peers import Plan
     from ..worker_io import Worker
@@ -351,8 +351,7 @@ class Handover:
         inherited = self._takeover is takeover.State.UNKNOWN
         self._takeover, effect = takeover.TABLE[self._takeover, event]
         if inherited and effect is not None:
-            remove = functools.partial(self._partition_rules.remove_leftovers, PartitionFilter(), TakeoverFilter())
-            self._worker.run(remove, lambda _result: None)
+            self._worker.run(self._partition_rules.remove_leftovers, lambda _result: None)
         if effect is takeover.Effect.SET_FILTER:
             self._renewed_at = self._loop.now()
             self._filter.set(self._cluster.plan.quiet)

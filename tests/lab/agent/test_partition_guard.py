@@ -45,7 +45,7 @@ def test_the_reset_of_an_unknown_connection_comes_late(prefix):
             connection.recv(1)
         assert time.monotonic() - began >= 1
     with director:
-        Rules().remove_leftovers(partition_filter.PartitionFilter())
+        Rules().remove_leftovers()
         assert lacks_rules(INET, partition_filter.TABLE, 1)
     assert not director.run("nft", "list", "tables")
     director.close()

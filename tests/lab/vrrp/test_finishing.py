@@ -281,6 +281,7 @@ def test_release_removes_what_killed_agents_have_left(site):
         pids = [director.program.pid, *(process["pid"] for process in director.ask()["processes"].values())]
         subprocess.run(["kill", f"-{signal.SIGKILL:d}", *map(str, pids)], check=True)
         director.program.wait()
+        director.run("nft", "add table inet lvs_agent_return")  # it has this one only shortly after a takeover
         director.run(*director.agent("release", str(director.conf)))
         assert describe_kernel(director) == director.pristine
         assert director.run("nft", "list", "tables") == ""

@@ -294,9 +294,8 @@ class Rules:
     def is_lost(self, present):
         return isinstance(present, PartitionFilter) and PartitionFilter not in self._process.kernel.filters
 
-    def remove_leftovers(self, *kinds):
-        for kind in kinds:
-            self._process.kernel.filters.pop(type(kind), None)
+    def remove_leftovers(self):
+        self._process.kernel.filters.clear()
 
 
 class Exchange(exchange.Exchange):
