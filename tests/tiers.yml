@@ -67,12 +67,12 @@ parts:
     title: directors behind routers
     paths: [tests/lab/announce]
     lane: hosts
-    alone: [test_classic_pair.py, test_routed.py]
+    alone: [test_classic_pair.py]
     needs: [hosts]
     setup: [image]
     prints_measurements: true
   growth: {title: memory and descriptors of the agent over time, paths: [tests/lab/agent/test_growth.py], lane: alone, prints_measurements: true}
-  chaos: {title: random faults on real directors, paths: [tests/lab/chaos], lane: alone, prints_measurements: true}
+  chaos: {title: random faults on real directors, paths: [tests/lab/chaos], lane: timed, prints_measurements: true}
   commands: {title: every command with every example file, paths: [tests/lab/commands], lane: timed}
   connections:
     title: a thousand connections while directors fail and return
@@ -83,7 +83,7 @@ parts:
     title: drills and incidents
     paths: [tests/lab/drills]
     lane: hosts
-    alone: [test_drill.py, test_game_day.py]
+    alone: [test_drill.py]
     needs: [hosts]
     setup: [image, chromium]
   firewalls:
@@ -131,7 +131,7 @@ parts:
     title: a storm of failing checks, every limit, drains, alerts
     paths: [tests/lab/pools]
     lane: timed
-    alone: [test_alerts.py, test_changed_servers.py, test_check_storm.py, test_checker_matrix.py, test_every_limit.py]
+    alone: [test_check_storm.py, test_every_limit.py]
   readme:
     title: the README's commands on a fresh Debian 12 and 13
     paths: [tests/lab/plays/test_readme.py]
@@ -150,7 +150,8 @@ parts:
   shipped:
     title: the types with their servers as the makers ship them
     paths: [tests/lab/shipped]
-    lane: alone  # A starved node leaves its cluster.
+    lane: timed
+    alone: [test_acknowledged_rows.py, test_tracked_databases.py]  # A starved node leaves its cluster.
     needs: [micromamba]
     setup: [conda, dig, galera, patroni, newkernel]
     prints_measurements: true
@@ -158,7 +159,7 @@ parts:
     title: sabotage and harmful changes, judged by a client
     paths: [tests/lab/verdict]
     lane: hosts
-    alone: [test_false_alarms.py, test_sabotage_status.py, test_sabotage_with_clients.py]  # many clusters in one guest
+    alone: [test_false_alarms.py, test_sabotage_with_clients.py]  # A late response is an alarm.
     needs: [hosts]
     setup: [image]
     prints_measurements: true
@@ -205,17 +206,19 @@ fast_kernel:
 #   quick  make test      every subsystem, with the tests that show the most for their time
 #   ci     .ci/run        those most likely to catch a regression
 #   all    make test-all  more seeds, limits, and one case of each kind on whole hosts
-#   soak   make soak      soaks, tests that give the figures of the benchmarks, and the further cases of matrices
+#   soak   make soak      soaks, figures, evidence that another test gives too, and the further cases of matrices
 #
 # An entry is a directory or a file with its tier, or a file with a tier for each pattern of a test's name (* and ?).
 # The longest path decides, and in it the last pattern that matches. An entry that matches nothing fails the run.
 # Where the tests of a lab file build on one another, a test's tier must not be below the tier of those that it builds on.
 # Unless the file boots whole hosts, its tests of the tier ci must not build on its quick ones: CI runs them apart.
+# A test of the tier soak must build on no test of another tier: `make soak` runs it without them.
 tiers:
   tests/unit: quick
   tests/unit/change/test_sequences.py:
     test_every_sequence_keeps_the_invariants: all
     test_every_sequence_keeps_the_invariants[0-*]: ci
+    test_every_sequence_keeps_the_invariants[1500-*]: soak
     test_the_sequences_find_a_fault_that_is_put_back: ci
   tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[60]": ci, "test_*[100]": ci, "test_*[2000]": all, "test_*[1000]": all}
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
@@ -312,6 +315,8 @@ tiers:
   tests/playbooks: ci
   tests/playbooks/test_change_plays.py:
     "*": all
+    "*oldest]": soak
+    test_one_cluster_is_changed_and_rolled_back_*[oldest]: all
     test_an_unchanged_play_is_short: ci
     test_one_cluster_is_changed_and_rolled_back_*[newest]: ci
     test_a_director_without_its_facts_is_skipped[oldest]: ci
@@ -338,7 +343,7 @@ tiers:
   tests/lab/agent/test_one_engine.py: {"*": all, test_a_second_agent_is_refused_and_harms_nobody: ci}
   tests/lab/agent/test_reload_any_file.py: all
   tests/lab/agent/test_repeated_signals.py: all
-  tests/lab/agent/test_restart_adverts.py: all
+  tests/lab/agent/test_restart_adverts.py: {"*": all, "*[1]": soak}
   tests/lab/agent/test_yielding.py: {"*": ci, test_failed_tracking_*: all}
 
   tests/lab/beside_keepalived/test_differential.py: {test_table: all}
@@ -367,13 +372,13 @@ tiers:
   tests/lab/ipvs/test_ipvs_commands.py: all
   tests/lab/ipvs/test_ipvs_sync.py: {test_a_master_relays_*: all, test_the_socket_of_*: all}
   tests/lab/ipvs/test_large_pool.py: all
-  tests/lab/ipvs/test_paused_master.py: all
+  tests/lab/ipvs/test_paused_master.py: {"*": soak, "test_the_agent_*[DR]": all, test_the_rules_*: all}
   tests/lab/ipvs/test_measuring.py: all
   tests/lab/ipvs/test_late_servers.py: all
   tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci}
-  tests/lab/ipvs/test_postgresql.py: all
+  tests/lab/ipvs/test_postgresql.py: {"*": soak, "*[DR-power cut]": all}
   tests/lab/ipvs/test_probe_examples.py: all
-  tests/lab/ipvs/test_servers_with_errors.py: all
+  tests/lab/ipvs/test_servers_with_errors.py: {"*": soak, "*[DR]": all}
   tests/lab/ipvs/test_service_types.py: all
   tests/lab/ipvs/test_shared_drains_kernel.py: all
   tests/lab/ipvs/test_sharing_connections.py: all
@@ -411,7 +416,7 @@ tiers:
 
   tests/lab/vrrp/test_acquire.py: {"*": all, test_a_hanging_command_*: ci}
   tests/lab/vrrp/test_client_request.py: all
-  tests/lab/vrrp/test_finishing.py: {"*": all, "test_moves_*[3]": ci, test_a_stopped_agent_*: ci}
+  tests/lab/vrrp/test_finishing.py: {"*": all, "test_moves_*[10]": soak, "test_moves_*[3]": ci, test_a_stopped_agent_*: ci}
   tests/lab/vrrp/test_finishing_everywhere.py: {"*": all, test_connections_behind_nat_*: ci, test_no_packet_circles_*: ci}
   tests/lab/vrrp/test_reset_connections.py:
     "*": all
@@ -429,7 +434,6 @@ tiers:
   tests/lab/agent/test_other_programs.py: {"*": ci, "test_dont_release_ipvs_*": all}
   tests/lab/chaos: all
   tests/lab/commands: all
-  tests/lab/downloads: all
   tests/lab/drills: all
   tests/lab/firewalls: all
   tests/lab/floating: all
@@ -444,31 +448,94 @@ tiers:
   tests/lab/sandbox: all
   tests/lab/sandbox/test_sandbox_isolation.py: {"*": all, test_a_floating_ip_*: ci}
   tests/lab/shipped: all
-  tests/lab/ufw: all
   tests/lab/verdict: all
   tests/lab/versions: all
 
+  # tests/README.md says which tests show the same as these.
   tests/lab/agent/test_growth.py: soak
   tests/lab/announce/test_classic_pair.py: soak
-  tests/lab/downloads/test_connections_many.py: {"*": soak, "test_with_the_agent_*[DR]": all}
+  tests/lab/chaos/test_chaos.py: {"*": soak, "*-1-*": all}  # the first round of each site
+  tests/lab/commands/test_every_command.py: {"*[ledger]": soak}
+  tests/lab/downloads: soak
   tests/lab/drills/test_drill.py:
     test_scenario: soak
     test_scenario[agent-standby]: all
     test_scenario[agent-kill]: all
     test_scenario[agent-partition]: all
-    test_scenario[agent-real_server_killed]: all
-    test_scenario[keepalived-stop]: all
+    test_a_broken_limit_*: soak
+    test_not_begun: soak
+  tests/lab/drills/test_game_day.py: {test_the_controller_is_killed_*: soak}
   tests/lab/drills/test_healthy.py: soak
+  tests/lab/drills/test_incident_hosts.py: soak
+  tests/lab/firewalls/test_firewalls.py: {"*[firewalld1]": soak}
+  tests/lab/firewalls/test_pages_snat_and_ports.py: {"*[managed]": soak}
   tests/lab/floating/test_page_one_host.py: {"*": soak, "test_a_recipe_*[postfix]": all}
   tests/lab/floating/test_recipe_soak.py: soak
-  tests/lab/floating/test_recipe_times.py: {test_the_other_host_answers_sooner_*: soak}
+  tests/lab/floating/test_recipe_times.py: {test_the_other_host_answers_sooner_*: soak, "*[haproxy]": soak}
   tests/lab/floating/test_soak_on_hosts.py: soak
+  tests/lab/monitoring/test_dumps_of_files.py:
+    "*": soak
+    "*[state-master]": all
+    "*[ipv6]": all
+    "*[unicast-ttl]": all
+    "*[routes]": all
+    "*[group]": all
+    "*[script-weight]": all
+    "*[file-weight]": all
+    "*[bfd]": all
+    "*[notify]": all
+    "*[http-check]": all
+    "*[quorum]": all
+  tests/lab/patroni/test_patroni.py: {test_a_switchover_*: soak, "*[first]": all}
+  tests/lab/plays/test_install_from_git.py: soak
+  tests/lab/plays/test_installed_package.py: {"*[checkout]": soak}
+  tests/lab/plays/test_method_pairs.py: soak
+  tests/lab/plays/test_page_molecule.py: {test_your_own_hosts_*: soak}
+  tests/lab/plays/test_plays.py: {"*-agent]": soak}
+  tests/lab/plays/test_readme.py: {"*[bookworm]": soak}
+  tests/lab/plays/test_shorter_timers.py: soak
+  tests/lab/plays/test_switch.py: {test_ldirectord_alone_*: soak}
+  tests/lab/plays/test_two_hosts.py: {"*[keepalived]": soak}
   tests/lab/pools/test_dns_rotation.py: soak
   tests/lab/safe/test_busy_pair.py: soak
-  tests/lab/safe/test_change_matrix.py: {"*": soak, "*agent-virtual_router_id]": all, "*agent-link]": all}
+  tests/lab/safe/test_change_matrix.py: {"*": soak, "*agent-link]": all}
+  tests/lab/safe/test_hand_over.py: soak
   tests/lab/safe/test_interruption_matrix.py:
     test_the_controller_ends: soak
     test_the_controller_ends[kill-backup is held]: all
     test_a_director_loses_power: soak
     test_a_director_loses_power[d1-holder watches]: all
+  tests/lab/safe/test_put_back.py: {"*[keepalived]": soak}
+  tests/lab/safe/test_removed_server.py: {test_the_play_says_*: soak}
+  tests/lab/safe/test_safe_change.py:
+    test_a_real_server_leaves_*: soak
+    "*keepalived]": soak
+    "*test_upgrade_to_the_engine[agent]": soak
+    "*test_upgrade_to_the_engine[keepalived]": all
+    "*test_a_server_is_drained_*": soak
+    "*test_a_good_change_*": soak
+    "*[syntax-*": soak
+    "*[cluster rule-*": soak
+  tests/lab/safe/test_three_directors.py: {"*[keepalived]": soak}
+  tests/lab/sandbox/test_sandbox_clusters.py:
+    "*": soak
+    "*[readme-*": all
+    test_the_example_of_*: all
+    test_tunnels_*: all
+    "*[mistype_the_address]": all
+    "*[forbid_forwarding_on_the_backup]": all
+  tests/lab/shipped/test_acknowledged_rows.py: {"*[Mariadb]": soak, "*[MysqlWithoutGrant]": soak, "*[MysqlPair]": soak}
+  tests/lab/shipped/test_database_services.py: {"*": soak, "*[Valkey]": all}
+  tests/lab/shipped/test_tracked_databases.py: soak
+  tests/lab/shipped/test_web_dns_and_ssh.py: {"*[Dnsmasq]": soak, "*[Caddy]": soak, "*[NginxTls]": soak}
+  tests/lab/ufw: soak
+  tests/lab/verdict/test_harmful_changes.py: {"test_the_probe_*[timed]": soak}
+  tests/lab/verdict/test_sabotage.py:
+    "*": soak
+    "*[prerouting-DR]": all
+    "*[server-bypasses-gateway-NAT]": all
+    "*[server-rule-IPv6-TUN]": all
+    "*[master-drops-the-clients]": all
+    "*[harmless-only-clients-are-admitted]": all
   tests/lab/verdict/test_sabotage_with_clients.py: soak
+  tests/lab/verdict/test_what_ran.py: {"*[keepalived-agent]": soak}

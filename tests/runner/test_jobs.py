@@ -47,6 +47,13 @@ def test_the_soaks_are_what_make_test_all_leaves_out():
     assert {job.path for job in soaks} == {job.path for job in whole if job not in before}
 
 
+def test_a_directory_gets_no_job_for_a_tier_that_only_another_job_in_it_has():
+    part = Part("", ["tests/unit", "tests/unit/slow"], "pure")
+    suite = Suite({"unit": part}, {"tests/unit/slow": {"*": "soak"}})
+    jobs = plan_jobs(suite, ["tests/unit/test_a.py", "tests/unit/slow/test_b.py"], "soak", [])
+    assert [job.title for job in jobs] == ["tests/unit (quick)", "tests/unit/slow (soak)"]
+
+
 def test_a_file_of_no_part_is_refused():
     with pytest.raises(ValueError, match=r"tests/new/test_a\.py belongs to no part"):
         plan_jobs(read_suite(), [*FILES, "tests/new/test_a.py"], "quick", [])

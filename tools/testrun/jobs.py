@@ -152,7 +152,8 @@ def _make_jobs(suite: Suite, part: Part, path: str, tier: str) -> list[Job]:
     if tier not in part.runs:
         return []
     wanted = list_tiers_up_to(part.runs[tier])
-    present = tuple(other for other in suite.list_tiers(path) if other in wanted)
+    excluded = Job(path, wanted, part.environment, part).excluded
+    present = tuple(other for other in suite.list_tiers(path, excluded) if other in wanted)
     if present and is_within(path, LAB) and (present != TIERS[:2] or "hosts" in part.needs):
         return [Job(path, present, part.environment, part)]
     return [Job(path, (other,), part.environment, part) for other in present]

@@ -57,11 +57,11 @@ class Suite:
         """Return the tier of a test; without a test, the tier of those in `path` that no pattern names."""
         return choose_tier(self.list_patterns(path), test)
 
-    def list_tiers(self, path: str) -> list[str]:
-        """Return the tiers of the tests in a directory or file, in the order of TIERS."""
+    def list_tiers(self, path: str, excluded: Sequence[str] = ()) -> list[str]:
+        """Return the tiers of the tests in a directory or file without `excluded`, in the order of TIERS."""
         found = {self.find_tier(path)}
         for declared, patterns in self.tiers.items():
-            if is_within(declared, path):
+            if is_within(declared, path) and not any(is_within(declared, other) for other in excluded):
                 found.update(patterns.values())
         return sorted(found, key=TIERS.index)
 

@@ -150,6 +150,14 @@ def test_a_real_server_leaves_and_comes_back(cluster, load):
 class TestEngine:
     """All of it for each engine; the first test moves the directors to it."""
 
+    @pytest.fixture(autouse=True)
+    def _run_engine(self, cluster, serving, request):
+        """`make soak` runs without that test."""
+        if "test_upgrade" not in request.node.name and engine(cluster, "d1") != serving:
+            play = Play(cluster, "upgrade", director_engine=serving, persistence_timeout=0)
+            assert play.good, play.output
+            assert wait(lambda: masters(cluster) == ["d1"], SETTLED, 0.5) is not None
+
     def test_upgrade_to_the_engine(self, cluster, load, serving, tmp_path):
         """Where keepalived is not installed yet: its package's own start must not take a director over unwatched."""
         if serving == "keepalived":

@@ -87,10 +87,11 @@ def test_an_accepted_regression_stays_until_a_rollback_that_begins_with_the_mast
     assert site.serves()
 
 
-def test_the_probe_can_be_turned_off(site):
+@pytest.mark.parametrize("settings", [(False, True), (True, False, False, True) * 2], ids=["once", "timed"])
+def test_the_probe_can_be_turned_off(site, settings):
     """It also prints what the probe adds to an unchanged play."""
     seconds = {True: [], False: []}
-    for is_on in (True, False, False, True) * 2:
+    for is_on in settings:
         began = time.monotonic()
         play = site.start(lvs_probe=is_on)
         assert play.good, play.output
