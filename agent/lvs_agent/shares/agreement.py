@@ -54,8 +54,8 @@ class ShareState:
     view: str = ""
     """The digest of the weights that it uses."""
     master: bool = False
-    proposal: str | None = None
-    """The leader's name for the weights that it uses. None: an older agent, which computes the weights itself."""
+    proposal: str = ""
+    """The leader's name for the weights that it uses."""
     weights: Mapping[str, int] | None = None
     """Only from the leader: the weights that it proposes."""
     agreed: bool = False

@@ -5,8 +5,6 @@
 It takes the way of the clients' frames and needs neither the link nor its key. So it shows whether the switch delivers
 those frames, and who else accepts clients. It is not authenticated, and therefore can only keep a director from
 sharing, never give it clients.
-
-Older agents send only the address, and take any frame of this type as proof that the switch delivers.
 """
 
 from __future__ import annotations

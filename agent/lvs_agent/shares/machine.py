@@ -121,7 +121,6 @@ def _assess(before: Share, inputs: Inputs, now: float) -> tuple[Situation, Share
     own = ShareState(
         inputs.weight if inputs.willing else 0,
         master=inputs.election.state == "MASTER",
-        proposal="",
         plain=inputs.election.plain,
     )
     # two linked masters do not hear each other's adverts: all choose the same one
@@ -139,20 +138,17 @@ def _assess(before: Share, inputs: Inputs, now: float) -> tuple[Situation, Share
     return Situation.ELECTION if holds else Situation.UNSHARED, replace(before, report=own, agreed=False)
 
 
-def _collect_weights(inputs: Inputs, own: ShareState) -> dict[str, int]:
-    return {name: each.weight for name, each in {**inputs.others, inputs.name: own}.items() if each.weight}
-
-
 def _lead(before: Share, inputs: Inputs, own: ShareState, now: float) -> tuple[Situation, Share]:
     if inputs.starting and before.phase is Phase.ABSENT:  # a proposal without them would take all their clients
         return Situation.UNSHARED, replace(withdraw(before), report=own)
     if not any(each.weight for each in inputs.others.values()):
         own = replace(own, weight=inputs.weight)
-    weights = {} if inputs.broken else _collect_weights(inputs, own)
+    reports = {} if inputs.broken else {**inputs.others, inputs.name: own}
+    weights = {name: each.weight for name, each in reports.items() if each.weight}
     unchanged = before.report is not None and before.report.weights == weights
     proposals = before.proposals + (not unchanged)
     proposal, view = f"{inputs.process}.{proposals}", digest_weights(weights)
-    confirmed = all(each.view == view and each.proposal in (proposal, None) for each in inputs.others.values())
+    confirmed = all(each.view == view and each.proposal == proposal for each in inputs.others.values())
     agreed = bool(weights) and confirmed and not inputs.unlinked_claim
     report = replace(own, view=view, proposal=proposal, weights=weights, agreed=agreed)
     share = replace(before, report=report, weights=weights, agreed=agreed, proposals=proposals, led_at=now)
@@ -162,26 +158,18 @@ def _lead(before: Share, inputs: Inputs, own: ShareState, now: float) -> tuple[S
 
 
 def _follow(before: Share, inputs: Inputs, own: ShareState, leader: ShareState) -> tuple[Situation, Share]:
-    weights: Mapping[str, int]
-    proposal = ""
-    if leader.proposal is None:
-        weights = _collect_weights(inputs, own)
-        agreed = all(each.view == digest_weights(weights) for each in inputs.others.values())
-    elif leader.weights is None:  # it is starting, or follows another master
-        return Situation.UNSHARED if leader.view or leader.plain else Situation.ELECTION, replace(
-            before, report=own, agreed=False
-        )
-    else:
-        weights = leader.weights
-        stands = before.report is not None and before.report.proposal == leader.proposal
-        agreed = leader.agreed and stands and not inputs.backlog
-        # Reports may be delayed, and their leader dead. So only a confirmation that has stood since before the
-        # agreement gives cells. A living leader takes back an agreement that lacks one, and answers weight 0 with a new
-        # proposal.
-        if not stands and leader.proposal == before.confirmed and inputs.name in weights:
-            own = replace(own, weight=0)
-        elif stands or not leader.agreed:
-            proposal = leader.proposal
+    weights, proposal = leader.weights, ""
+    if weights is None:  # it is starting, or follows another master
+        situation = Situation.UNSHARED if leader.view or leader.plain else Situation.ELECTION
+        return situation, replace(before, report=own, agreed=False)
+    stands = before.report is not None and before.report.proposal == leader.proposal
+    agreed = leader.agreed and stands and not inputs.backlog
+    # Reports may be delayed, and their leader dead. So only a confirmation that has stood since before the agreement
+    # gives cells. A living leader takes back an agreement that lacks one, and answers weight 0 with a new proposal.
+    if not stands and leader.proposal == before.confirmed and inputs.name in weights:
+        own = replace(own, weight=0)
+    elif stands or not leader.agreed:
+        proposal = leader.proposal
     report = replace(own, view=digest_weights(weights), proposal=proposal)
     share = replace(before, report=report, weights=weights, agreed=agreed, confirmed=proposal or before.confirmed)
     if agreed:

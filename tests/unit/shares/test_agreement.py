@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from lvs_agent.peers import gate, hold, takeover
 from lvs_agent.shares import beacon, fallback, machine
-from lvs_agent.shares.agreement import CELLS, ShareState, digest_weights
+from lvs_agent.shares.agreement import CELLS, ShareState
 from lvs_agent.shares.fallback import Election
 from lvs_agent.shares.machine import Inputs, Phase, Share
 
@@ -98,17 +98,6 @@ def test_one_that_is_cut_off_takes_no_more_and_then_serves_nobody(directors) -> 
     directors.now += TIMEOUT
     directors.decide("c")
     assert (directors.shares["c"].phase, directors.shares["c"].cells) == (Phase.ABSENT, frozenset())
-
-
-def test_an_older_master_is_followed_by_its_view(directors) -> None:
-    view = digest_weights({"a": 1, "c": 1})
-    del directors.shares["a"], directors.shares["b"]
-    before, directors.heard["c"] = directors.shares["c"].cells, {"a": ShareState(1, "another", master=True)}
-    directors.decide("c")
-    assert (directors.shares["c"].cells, directors.shares["c"].report.view) == (before, view)
-    directors.heard["c"] = {"a": ShareState(1, view, master=True)}
-    directors.decide("c")
-    assert directors.shares["c"].cells > before
 
 
 @given(st.lists(st.tuples(st.sampled_from(NAMES), st.sampled_from(NAMES), st.integers(0, 3)), max_size=60))
