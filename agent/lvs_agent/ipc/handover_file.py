@@ -109,10 +109,7 @@ def serves(name: str, path: str) -> bool:
 def is_kept(name: str, path: str) -> bool:
     """Whether the last agent was to leave that child's settings in the kernel (-I, -V), however it has ended."""
     try:
-        content = _load(path)
-        if "keep" in content:
-            return name in content["keep"]
-        return bool(content["parent"]) and not content["children"][name][0]  # a prepared table has no parent
+        return name in _load(path)["keep"]
     except (OSError, ValueError, LookupError, TypeError):
         return False
 

@@ -255,15 +255,6 @@ def _preparing(
     return prepare
 
 
-def build_restart_command(words: list[bytes]) -> list[bytes]:
-    """The command line for a restart. After a rollback there may be no start.py: its folder is run then."""
-    words = [
-        os.path.dirname(word) if word.endswith(b"/current/start.py") and not os.path.exists(word) else word
-        for word in words
-    ]
-    return words if words[-1] == b"-n" else [*words, b"-n"]
-
-
 def _exec_again(home: str, words: list[bytes]) -> int:
     """Exec the program now on disk, with this process's command line plus -n, because it need not detach again. If that
     fails this process ends with an error, and the children serve until the service manager's next start.
@@ -274,7 +265,7 @@ def _exec_again(home: str, words: list[bytes]) -> int:
     systemd_io.notify("WATCHDOG=1")  # the new program has the whole period for its first sign of life
     try:
         os.chdir(home)
-        os.execv(sys.executable, build_restart_command(words))  # noqa: S606 - our own command line
+        os.execv(sys.executable, words if words[-1] == b"-n" else [*words, b"-n"])  # noqa: S606 - our own words
     except OSError as error:
         log.error("cannot restart: %s", error)
         return FAILED

@@ -13,7 +13,11 @@ from lvs_agent.cli import release
 
 HOOK = {"SERVICE_RESULT": "success"}
 KILLED = {"parent": 1, "children": {"vrrp": [1, -1, {"V": "MASTER"}], "checker": [1, -1, {"timeouts": "1 2 3"}]}}
-KEPT = {"parent": 1, "children": {"vrrp": [0, -1, {"V": "MASTER"}], "checker": [0, -1, {"timeouts": "1 2 3"}]}}
+KEPT = {
+    "parent": 1,
+    "keep": ["checker", "vrrp"],
+    "children": {"vrrp": [0, -1, {"V": "MASTER"}], "checker": [0, -1, {"timeouts": "1 2 3"}]},
+}
 PREPARED = {"parent": 0, "children": {"checker": [0, -1, {"timeouts": "1 2 3"}]}}
 
 
