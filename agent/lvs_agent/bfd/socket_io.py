@@ -11,12 +11,8 @@ import struct
 from .packet import MULTIHOP_PORT, PORT
 
 _FIRST_PORT, _LAST_PORT = 49152, 65535  # source ports, RFC 5881 4
-_IP_RECVTTL, _IP_FREEBIND, _IPV6_FREEBIND, _IPV6_RECVHOPLIMIT, _IPV6_HOPLIMIT = 12, 15, 78, 51, 52
+_IP_RECVTTL, _IP_FREEBIND, _IPV6_FREEBIND, _IPV6_RECVHOPLIMIT = 12, 15, 78, 51
 _MAX_PACKET_SIZE = 128
-
-
-def _family(address: str) -> socket.AddressFamily:
-    return socket.AF_INET6 if ":" in address else socket.AF_INET
 
 
 class Receiver:
@@ -24,7 +20,6 @@ class Receiver:
 
     def __init__(self, *, is_ipv6: bool, multihop: bool) -> None:
         """Raises OSError if another program uses the port."""
-        self._is_ipv6 = is_ipv6
         self._socket = socket.socket(socket.AF_INET6 if is_ipv6 else socket.AF_INET, socket.SOCK_DGRAM)
         try:
             if is_ipv6:
@@ -66,7 +61,7 @@ class Sender:
 
     def __init__(self, neighbour: str, source: str | None, ttl: int, *, multihop: bool) -> None:
         """Raises OSError if no source port is free or the source address is invalid."""
-        family = _family(neighbour)
+        family = socket.AF_INET6 if ":" in neighbour else socket.AF_INET
         self._target = (neighbour, MULTIHOP_PORT if multihop else PORT)
         self._socket = socket.socket(family, socket.SOCK_DGRAM)
         try:

@@ -19,8 +19,6 @@ from ..paths import AGENT_STATE, OTHER_AGENTS, PID_FILE
 from ..system import surroundings_io
 from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, unpack
 
-TYPE_CHECKING = False
-
 _EXTRA_READ_SIZE = 1 << 16
 """Bytes to read beyond the size of a file, which is 0 in /proc. read() reserves memory for all that it is asked for."""
 _IDLE_LEDGER = b'{"idle": true'

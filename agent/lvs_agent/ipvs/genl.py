@@ -10,19 +10,16 @@ from __future__ import annotations
 import struct
 import sys
 
-from ..system.netlink import HEADER, REQUEST, attribute, attributes, frame
+from ..system.netlink import REQUEST, attribute, attributes, frame
 
 GENL_HEADER = struct.Struct("=BBH")  # genlmsghdr: command, version, reserved
 _LENGTH, _TYPE = struct.Struct("=I"), struct.Struct("=H")  # the first fields of nlmsghdr
-PAYLOAD = HEADER.size + GENL_HEADER.size  # the offset of a message's attributes
-
-
 CONTROL_FAMILY, GETFAMILY, CTRL_ATTR_FAMILY_ID, CTRL_ATTR_FAMILY_NAME = 16, 3, 1, 2
 
 
-def payload(command: int, attributes: bytes = b"", version: int = 1) -> bytes:
+def payload(command: int, attributes: bytes = b"") -> bytes:
     """A message's genlmsghdr and attributes."""
-    return GENL_HEADER.pack(command, version, 0) + attributes
+    return GENL_HEADER.pack(command, 1, 0) + attributes
 
 
 def family_request(name: str, sequence: int) -> bytes:

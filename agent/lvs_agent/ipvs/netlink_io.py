@@ -119,10 +119,6 @@ class Ipvs(IpvsSocket):
         """Set the counters of one service and its destinations, or of everything, to 0."""
         self._execute(wire.of_service(Command.ZERO, key) if key else genl.payload(Command.ZERO))
 
-    def flush(self) -> None:
-        """Remove every service."""
-        self._execute(genl.payload(Command.FLUSH))
-
     def timeouts(self) -> Timeouts:
         """The connection timeouts in force."""
         return decode.timeouts(self._get(Command.GET_CONFIG))

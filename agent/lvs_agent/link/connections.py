@@ -29,7 +29,6 @@ _NO_COOKIE = b"\xff" * 8
 _QUEUES = struct.Struct("=52x4xI8xI")  # inet_diag_msg: unread bytes, inode
 _INFO = 2  # INET_DIAG_INFO
 _AGES = struct.Struct("=44xI4xII")  # tcp_info, in milliseconds: last data sent, last data received, last ACK received
-_NO_COOKIE = b"\xff" * 8
 _MAPPED = bytes(10) + b"\xff\xff"
 _TCP = struct.Struct("!HHIIBBHHH")
 SYN, RST, ACK = 0x02, 0x04, 0x10

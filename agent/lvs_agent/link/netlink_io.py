@@ -9,7 +9,6 @@ messages to state.LinkEvent. pyroute2 is used only to encode and decode; the soc
 from __future__ import annotations
 
 import errno
-import logging
 import os
 import socket
 import struct
@@ -42,11 +41,8 @@ from .state import (
     SettingChanged,
 )
 
-log = logging.getLogger("lvs-agent")
-
 RTM_NEWLINK, RTM_DELLINK, RTM_GETLINK, RTM_NEWADDR, RTM_DELADDR, RTM_GETADDR = 16, 17, 18, 20, 21, 22
-RTM_NEWROUTE, RTM_DELROUTE, RTM_NEWRULE, RTM_DELRULE = 24, 25, 32, 33
-RTM_NEWNETCONF = 80
+RTM_DELROUTE, RTM_DELRULE, RTM_NEWNETCONF = 25, 33, 80
 _SOL_NETLINK, _ROUTE_GROUPS = 270, (7, 8, 11, 19)  # RTNLGRP_IPV4_ROUTE, IPV4_RULE, IPV6_ROUTE, IPV6_RULE
 _BY_KERNEL = 2
 _GROUPS = 0x1 | 0x10 | 0x100 | 0x1800000  # links, IPv4 addresses, IPv6 addresses, sysctls of both families

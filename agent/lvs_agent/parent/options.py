@@ -42,11 +42,6 @@ class Options:
     """The id of the file's @ID lines (-i); empty: the short host name."""
 
     @property
-    def run_directory(self) -> str:
-        """The directory for files that end with a reboot (directories_io.py)."""
-        return os.path.dirname(self.socket_path)
-
-    @property
     def state_directory(self) -> str:
         """The directory for files that survive a reboot (directories_io.py). It may not exist yet."""
         return os.path.dirname(self.journal)

@@ -177,15 +177,15 @@ def service_numbers(document: model.Document) -> Iterator[int]:
             yield families.index(family)
 
 
-def build_table(planned: Plan, states: Mapping[str, pool_state.State], now: float = 0.0) -> ipvs.Table:
+def build_table(planned: Plan, states: Mapping[str, pool_state.State]) -> ipvs.Table:
     """The wanted table for these pools, in the order of the configuration."""
-    entries = (entry for name in states for entry in entries_of(planned.services[name], states[name], now))
+    entries = (entry for name in states for entry in entries_of(planned.services[name], states[name]))
     return ipvs.table((entry.service, entry.destinations) for entry in entries)
 
 
-def entries_of(service: Service, state: pool_state.State, now: float = 0.0) -> Iterator[ipvs.Entry]:
+def entries_of(service: Service, state: pool_state.State) -> Iterator[ipvs.Entry]:
     """The wanted kernel services of one virtual_server."""
-    decisions = decide(service.pool, state, now)
+    decisions = decide(service.pool, state)
     yield from (make_entry(service, place, decisions) for place in service.services)
     yield from service.paths
 
@@ -454,10 +454,7 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
             place = f"virtual_server {service_name(block)}, real_server {real_server.address}"
             real = Real(document, block, real_server, None)
             reasons = [text for declared in real_server.checks for text in unsupported_settings(real, declared)]
-            findings += (_finding(path, ERROR, f"{place}: {text}") for text in reasons)
+            remedy = "remove it, or use the engine keepalived"
+            findings += (Finding(ERROR, "unsupported", f"{place}: {text}", remedy, path, 1, 0, "") for text in reasons)
             valid_block = valid_block if reasons else settings
     return findings
-
-
-def _finding(path: str, level: str, message: str) -> Finding:
-    return Finding(level, "unsupported", message, "remove it, or use the engine keepalived", path, 1, 0, "")

@@ -119,12 +119,12 @@ def split(data: bytes) -> tuple[list[Message], bytes]:
     return messages, data[at:]
 
 
-def name(oid: Oid, *, include: bool = False) -> bytes:
+def name(oid: Oid) -> bytes:
     """Encode an object identifier (5.1); the prefix 1.3.6.1.N is abbreviated."""
     prefix = 0
     if len(oid) > 4 and oid[:4] == _INTERNET and 0 < oid[4] < 256:
         prefix, oid = oid[4], oid[5:]
-    return struct.pack(f"!BBBB{len(oid)}I", len(oid), prefix, include, 0, *oid)
+    return struct.pack(f"!BBBB{len(oid)}I", len(oid), prefix, 0, 0, *oid)
 
 
 def octets(value: bytes) -> bytes:

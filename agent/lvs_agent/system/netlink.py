@@ -7,8 +7,6 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterator
 
-TYPE_CHECKING = False  # importing typing would delay the start (prepared_table_io.py)
-
 HEADER = struct.Struct("=IHHII")  # nlmsghdr: length, type, flags, sequence number, port id
 ATTRIBUTE = struct.Struct("=HH")  # nlattr: length with this header, type
 

@@ -29,8 +29,8 @@ class KernelWriter:
     `prefix` begins its log lines.
     """
 
-    def __init__(self, netlink: Netlink, prefix: str = "") -> None:
-        self._netlink, self.prefix = netlink, prefix
+    def __init__(self, netlink: Netlink) -> None:
+        self._netlink, self.prefix = netlink, ""
         self.refused: dict[KernelObject, int] = {}
         self.removal_errors: dict[KernelObject, int] = {}
 

@@ -25,14 +25,10 @@ if TYPE_CHECKING:
 _MOVES = (Notice.MASTER, Notice.BACKUP, Notice.FAULT, Notice.STOP, Notice.DELETED)
 
 
-def _nobody(_happened: StateEvent) -> None:
-    """The default without SNMP and D-Bus: does nothing."""
-
-
 class Notices:
     """`start` runs a script without waiting for it; `send` passes the change on to SNMP and D-Bus."""
 
-    def __init__(self, start: Callable[[Job], None], send: Callable[[StateEvent], None] = _nobody) -> None:
+    def __init__(self, start: Callable[[Job], None], send: Callable[[StateEvent], None]) -> None:
         self._start, self._send = start, send
         self._process: Process | None = None
         self.notifier = Notifier(start)

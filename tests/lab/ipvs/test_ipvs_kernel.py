@@ -442,8 +442,7 @@ def test_counters_and_connections_of_real_traffic(ipvs, host):
     }
     ipvs.zero()
     assert [entry.counters.conns for entry in ipvs.stats()] == [0, 0]
-    ipvs.flush()
-    assert ipvs.dump() == {}
+    host.run("ipvsadm", "-C")
     for other_host in (client, server):
         other_host.close()
 

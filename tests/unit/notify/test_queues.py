@@ -89,7 +89,7 @@ def plan_instance(name: str) -> plan_vrrp.Plan:
 
 def test_a_failed_notify_master_is_a_problem_while_the_instance_is_master() -> None:
     jobs: list[Job] = []
-    notices = VrrpNotices(jobs.append)
+    notices = VrrpNotices(jobs.append, lambda _event: None)
     old, new = plan_instance("OLD"), plan_instance("NEW")
     notices.configure(old)
     notices.instance(old.instances["OLD"], Notice.MASTER, "MASTER", 100)
