@@ -16,7 +16,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import mach
 
 from ..config.load import Config, Unreadable, cluster, load
 from ..config.tls_files import excuse_missing_file
+from ..text import format_count
 from .advice import list_advice
+from .commands import CommandError
+from .output import has_colour
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
 OK, WARNED, ERRORS, UNREADABLE = 0, 1, 2, 3
@@ -39,9 +42,8 @@ def print_skipped(findings: Sequence[Finding]) -> None:
 
 def print_folded(findings: Sequence[Finding]) -> None:
     """Print findings on stderr, equal ones once."""
-    colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
     for finding in fold(findings):
-        print(finding.render(colour), file=sys.stderr)
+        print(finding.render(has_colour(sys.stderr)), file=sys.stderr)
 
 
 def read(path: str, config_id: str | None = None, *, is_own: bool = False) -> Config | None:
@@ -51,6 +53,16 @@ def read(path: str, config_id: str | None = None, *, is_own: bool = False) -> Co
     except Unreadable as error:
         print(f"lvs-agent: {error}", file=sys.stderr)
         return None
+
+
+def require_valid(config: Config | None) -> Config:
+    """Return what `read` has returned, or end the command if that file is unreadable or has errors."""
+    if config is None:
+        raise CommandError(UNREADABLE)
+    if config.errors:
+        print_findings(config, "text")
+        raise CommandError(ERRORS)
+    return config
 
 
 def read_any_format(path: str, config_id: str | None = None) -> Config | None:
@@ -184,17 +196,17 @@ def _describe_foreign_file(path: str) -> str:
 
 def report_foreign_file(path: str) -> bool:
     """Whether a file has another known format, so that findings about its lines are useless. If so, print which."""
-    description = _describe_foreign_file(path)
-    if description:
-        print(f"lvs-agent: {path} is not a keepalived.conf: {description}", file=sys.stderr)
-    return bool(description)
+    return _report_format(path, _describe_foreign_file(path))
 
 
 def report_other_format(path: str, text: str) -> bool:
     """Whether the file has another known format. If so, print which."""
     from .other_formats import describe_other_format  # noqa: PLC0415 - `check` needs it only after a mistake
 
-    description = describe_other_format(text)
+    return _report_format(path, describe_other_format(text))
+
+
+def _report_format(path: str, description: str) -> bool:
     if description:
         print(f"lvs-agent: {path} is not a keepalived.conf: {description}", file=sys.stderr)
     return bool(description)
@@ -204,15 +216,13 @@ def _compare_files(configs: Sequence[Config], form: str) -> Sequence[Finding]:
     """Print and return the findings about contradictions between the files of one cluster."""
     findings = cluster(configs)
     if form == "text":
+        print_folded(findings)
         findings = tuple(fold(findings))
-        colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
-        for finding in findings:
-            print(finding.render(colour), file=sys.stderr)
         print(f"cluster: {_verdict([finding.level for finding in findings])}")
     return findings
 
 
 def _verdict(levels: Sequence[str]) -> str:
     counted = [(levels.count(level), level) for level in ("error", "warning", "note")]
-    summary = ", ".join(f"{count} {level}{'s' if count > 1 else ''}" for count, level in counted if count)
+    summary = ", ".join(format_count(count, level) for count, level in counted if count)
     return summary or "valid"

@@ -9,6 +9,14 @@ from functools import partial
 from typing import Callable
 
 
+class CommandError(Exception):
+    """Ends a command with this exit status. The message is printed; none is needed if the reason was printed before."""
+
+    def __init__(self, status: int, message: str = "") -> None:
+        super().__init__(message)
+        self.status, self.message = status, message
+
+
 class Command:
     """Where a command's function is, and its line in the usage message. shared: several commands have this function,
     which gets the command's name first.

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import json
-import sys
 
 from ..control import unix
-from .check import ERRORS, OK, UNREADABLE, choose_file, print_findings, print_skipped, read
+from .check import OK, UNREADABLE, choose_file, print_skipped, read, require_valid
+from .commands import CommandError
 from .operate import request_parser
 from .parser import DEFAULT_FILE_HELP, add_format, parse_duration
 
@@ -20,20 +20,14 @@ def diff(arguments: list[str]) -> int:
     add_format(p)
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
-    config = read(*choose_file(options.file, options.config_id, options.socket))
-    if config is None:
-        return UNREADABLE
-    if config.errors:
-        print_findings(config, "text")
-        return ERRORS
+    config = require_valid(read(*choose_file(options.file, options.config_id, options.socket)))
     print_skipped(config.findings)
     from ..plan.table_diff import Running, changes, kernel_table  # noqa: PLC0415 - for diff alone
 
     try:
         current = kernel_table()
     except OSError as error:
-        print(f"lvs-agent: the kernel's table cannot be read: {error.strerror or error}", file=sys.stderr)
-        return UNREADABLE
+        raise CommandError(UNREADABLE, f"the kernel's table cannot be read: {error.strerror or error}") from None
     try:
         running = Running.of(unix.ask({"command": "places"}, options.socket)["places"])
         weights = unix.ask({"command": "weights"}, options.socket).get("weights", ())
@@ -61,12 +55,7 @@ def segment(arguments: list[str]) -> int:
         help="how long to listen (default: 3.3s)",
     )
     options = p.parse_args(arguments)
-    config = read(*choose_file(options.file, socket=options.socket))
-    if config is None:
-        return UNREADABLE
-    if config.errors:
-        print_findings(config, "text")
-        return ERRORS
+    config = require_valid(read(*choose_file(options.file, socket=options.socket)))
     print_skipped(config.findings)
     from .. import segment_process as segment_child  # noqa: PLC0415 - for segment alone
 

@@ -12,7 +12,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, 
 
 from ..convert.conversion import EXIT_COMPLETE, EXIT_REFUSED, Conversion, convert
 from ..convert.names_io import LOCAL_RESOLVER
-from .output import data
+from .commands import CommandError
+from .output import data, has_colour
 from .parser import parser
 
 UNREADABLE = 3
@@ -56,8 +57,7 @@ def main(arguments: list[str]) -> int:
     try:
         files = [(file, files_io.read_text(file)) for file in options.file]
     except OSError as error:
-        print(f"lvs-agent: {error.filename}: {error.strerror}", file=sys.stderr)
-        return UNREADABLE
+        raise CommandError(UNREADABLE, f"{error.filename}: {error.strerror}") from None
     describe = options.to == "yaml" and not options.prove
     converted = convert(
         files,
@@ -67,17 +67,13 @@ def main(arguments: list[str]) -> int:
         opener=_opener,
         node=options.node,
     )
-    colour = sys.stderr.isatty() and "NO_COLOR" not in os.environ
     for finding in fold(converted.findings):
-        print(finding.render(colour), file=sys.stderr)
+        print(finding.render(has_colour(sys.stderr)), file=sys.stderr)
     if converted.status == EXIT_REFUSED:
         return EXIT_REFUSED
     if options.node and options.node not in converted.nodes():
-        print(
-            f"lvs-agent: no director {options.node}; there are: {', '.join(converted.nodes()) or 'none'}",
-            file=sys.stderr,
-        )
-        return EXIT_REFUSED
+        nodes = ", ".join(converted.nodes()) or "none"
+        raise CommandError(EXIT_REFUSED, f"no director {options.node}; there are: {nodes}")
     if options.prove:
         status = _prove(converted, options.node)
         return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
@@ -91,8 +87,7 @@ def _write(text: str, status: int) -> int:
     except BrokenPipeError:
         raise
     except OSError as error:
-        print(f"lvs-agent: the result cannot be written: {error.strerror}", file=sys.stderr)
-        return UNREADABLE
+        raise CommandError(UNREADABLE, f"the result cannot be written: {error.strerror}") from None
     return status
 
 

@@ -25,7 +25,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding impor
 from ..control import unix
 from ..monitoring import problems
 from ..problem import make_finding
-from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_findings, print_folded, read
+from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_folded, read, require_valid
+from .commands import CommandError
 from .doctor_connections import list_hanging_connections
 from .doctor_requests_io import NOTE, add_measurements
 from .doctor_rules import apply_rules
@@ -53,22 +54,15 @@ def main(arguments: list[str]) -> int:
     add_format(parser)
     options = parser.parse_args(arguments)
     if os.geteuid():
-        print("lvs-agent: doctor needs root to read the firewall: run it with sudo", file=sys.stderr)
-        return UNREADABLE
-    config = read(*choose_file(options.file, socket=options.socket), is_own=not options.file)
-    if config is None:
-        return UNREADABLE
-    if config.errors:
-        print_findings(config, "text")
-        return ERRORS
+        raise CommandError(UNREADABLE, "doctor needs root to read the firewall: run it with sudo")
+    config = require_valid(read(*choose_file(options.file, socket=options.socket), is_own=not options.file))
     print_folded([each for each in config.findings if each.level == "warning" and each.code not in _HOST_FAULTS])
     try:
         status = _ask_status(options.socket)
         findings = examine_host(config, status)
         findings, summary = add_measurements(config.document, status, findings)
     except host_io.ProbeError as error:
-        print(f"lvs-agent: {error}", file=sys.stderr)
-        return UNREADABLE
+        raise CommandError(UNREADABLE, str(error)) from None
     findings = [each._replace(level=NOTE) if look_up(each.code).is_requested else each for each in findings]
     findings += (each._replace(level=NOTE) for each in list_hanging_connections(config.document, status))
     if options.format == "json":

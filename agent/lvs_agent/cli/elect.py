@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from .operate import DONE, REFUSED, SERVER_HELP, UNREADABLE, request_parser, send_server_request
+from .operate import DONE, SERVER_HELP, request_parser, require_success, send_server_request
 
 
 def main(arguments: list[str]) -> int:
@@ -17,9 +17,6 @@ def main(arguments: list[str]) -> int:
     p.add_argument("server", metavar="SERVER", help=SERVER_HELP)
     options = p.parse_intermixed_args(arguments)
     answer, _targets = send_server_request({"command": "elect"}, options.server, options.socket)
-    if answer is None:
-        return UNREADABLE
-    if not answer["ok"]:
-        return REFUSED
-    print(f"{options.server} is the primary of {', '.join(answer['services'])}")
+    services = ", ".join(require_success(answer)["services"])
+    print(f"{options.server} is the primary of {services}")
     return DONE

@@ -18,6 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation i
 from ..atomic_io import replace_file
 from ..text import octets
 from .check import choose_file, print_findings, print_skipped, read_yaml, report_foreign_file, report_other_format
+from .commands import CommandError
 from .output import data
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
@@ -39,8 +40,7 @@ def explain(arguments: list[str]) -> int:
     if not texts:
         near = suggest.nearest(code, codes)
         hint = f"did you mean {near!r}?" if near else "lvs-agent explain lists them all"
-        print(f"lvs-agent: no finding has the code {code!r}; {hint}", file=sys.stderr)
-        return 2
+        raise CommandError(2, f"no finding has the code {code!r}; {hint}")
     print("\n\nAt run time: ".join(texts))
     return 0
 
@@ -117,8 +117,7 @@ def dump(arguments: list[str]) -> int:
             errors = [finding.render(colour=False) for finding in reading.errors]
             print_skipped(reading.findings)
     except OSError as error:
-        print(f"lvs-agent: {options.file}: {error.strerror}", file=sys.stderr)
-        return 3
+        raise CommandError(3, f"{options.file}: {error.strerror}") from None
     for line in errors:
         print(line, file=sys.stderr)
     if document is None:
@@ -129,6 +128,5 @@ def dump(arguments: list[str]) -> int:
         else:
             data(masked(write(document)) if options.mask else write(document))
     except ValueError as error:  # a file can hold a value that no line of one's own can
-        print(f"lvs-agent: {options.file}: {error}", file=sys.stderr)
-        return 2
+        raise CommandError(2, f"{options.file}: {error}") from None
     return 0

@@ -9,7 +9,7 @@ import errno
 import io
 import sys
 
-from .commands import COMMANDS, PORTABLE, is_available
+from .commands import COMMANDS, PORTABLE, CommandError, is_available
 from .output import escaped
 
 
@@ -63,7 +63,12 @@ def _dispatch(arguments: list[str] | None) -> int:
         print(f"lvs-agent: {name} needs Linux; this system can run {', '.join(PORTABLE)}", file=sys.stderr)
         return 2
     with escaped():
-        return COMMANDS[name].load(name)(rest)
+        try:
+            return COMMANDS[name].load(name)(rest)
+        except CommandError as error:
+            if error.message:
+                print(f"lvs-agent: {error.message}", file=sys.stderr)
+            return error.status
 
 
 def _find_misplaced_command(words: list[str]) -> str:

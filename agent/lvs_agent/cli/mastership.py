@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
 
 from ..control.client import DEFAULT_SECONDS
-from .operate import DONE, LEFT, REFUSED, UNREADABLE, request_parser, send_request, wait_for_status
+from .operate import DONE, LEFT, REFUSED, UNREADABLE, request_parser, require_answer, send_request, wait_for_status
 from .parser import parse_duration
 
 if TYPE_CHECKING:
@@ -66,9 +66,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
     request = {"command": kind, "names": options.name, "seconds": options.seconds}
     if options.end:
         request.update(command="end", seconds=DEFAULT_SECONDS if options.seconds is None else options.seconds)
-    answer = send_request(request, options.socket, SWITCH_TIMEOUT)
-    if answer is None:
-        return UNREADABLE
+    answer = require_answer(send_request(request, options.socket, SWITCH_TIMEOUT))
     for name, state in answer.get("instances", {}).items():
         print(f"{name} {state}")
     if not answer["ok"]:
@@ -82,10 +80,8 @@ def mastership(kind: str, arguments: list[str]) -> int:
 
 def _move_clients(path: str, instances: list[str]) -> int:
     """Have the connections reset that these virtual routers have left behind, and return the exit status."""
-    status = wait_for_status(path, lambda _status: True, 0.0)
-    if status is None:
-        return UNREADABLE
-    if "peers" not in status["processes"]:  # without a link, a host finishes nothing
+    processes = require_answer(wait_for_status(path, lambda _status: True, 0.0))["processes"]
+    if "peers" not in processes:  # without a link, a host finishes nothing
         return DONE
     answer = send_request({"command": "move_clients", "names": instances}, path)
     if answer is None or not answer["ok"]:

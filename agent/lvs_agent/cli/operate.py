@@ -8,7 +8,6 @@ import argparse
 import contextlib
 import gc
 import json
-import os
 import socket
 import sys
 import time
@@ -20,6 +19,8 @@ from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
 from ..text import format_count, printable_within
+from .commands import CommandError
+from .output import has_colour
 from .parser import add_format, parse_duration, parser
 
 if TYPE_CHECKING:
@@ -70,6 +71,23 @@ def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0
     answer = _try_request(unix.ask, request, path, timeout)
     if answer is not None and not answer.get("ok") and "error" in answer:
         print(f"lvs-agent: {answer['error']}", file=sys.stderr)
+    return answer
+
+
+def require_answer(answer: _T | None) -> _T:
+    """Return the answer to a request, or end the command if there is none."""
+    if answer is None:
+        raise CommandError(UNREADABLE)
+    return answer
+
+
+def require_success(answer: dict[str, Any] | None) -> dict[str, Any]:
+    """As `require_answer`, and also end the command after a refusal. Print the answer's notes."""
+    answer = require_answer(answer)
+    if not answer["ok"]:
+        raise CommandError(REFUSED)
+    for note in answer.get("notes", ()):
+        print(f"lvs-agent: {note}", file=sys.stderr)
     return answer
 
 
@@ -169,14 +187,10 @@ def status(arguments: list[str]) -> int:
 def _print_status(path: str, *, as_json: bool, verbose: bool) -> int:
     gc.disable()  # the answer may be long, and the process ends soon
     if as_json and not sys.stdout.isatty():  # for programs: as received
-        text = _try_request(unix.ask_text, {"command": "status"}, path)
-        if text is None:
-            return UNREADABLE
+        text = require_answer(_try_request(unix.ask_text, {"command": "status"}, path))
         print(text.strip()[len(_STATUS) : -1] if text.startswith(_STATUS) else text)
         return DONE
-    answer = send_request({"command": "status", "traffic": not as_json}, path)
-    if answer is None:
-        return UNREADABLE
+    answer = require_answer(send_request({"command": "status", "traffic": not as_json}, path))
     print(json.dumps(answer["status"], indent=1) if as_json else _screen(answer["status"], verbose=verbose))
     return DONE
 
@@ -209,8 +223,7 @@ def _period(text: str) -> float:
 def _screen(document: Status, *, verbose: bool) -> str:
     from . import status_text  # noqa: PLC0415 - status alone needs it
 
-    colour = sys.stdout.isatty() and "NO_COLOR" not in os.environ
-    return status_text.render(printable_within(document), colour=colour, verbose=verbose)
+    return status_text.render(printable_within(document), colour=has_colour(sys.stdout), verbose=verbose)
 
 
 def _watch(path: str, seconds: float, *, as_json: bool, verbose: bool) -> int:
@@ -255,9 +268,7 @@ def reload(kind: str, arguments: list[str]) -> int:
     p = request_parser(kind, text)
     p.epilog = "exit status: 0 done, 2 refused, 3 the agent does not respond"
     path = p.parse_args(arguments).socket
-    answer = send_request({"command": kind}, path)
-    if answer is None:
-        return UNREADABLE
+    answer = require_answer(send_request({"command": kind}, path))
     for line in answer["findings"]:
         print(line, file=sys.stderr)
     if not answer["ok"]:
@@ -320,12 +331,7 @@ def drain(kind: str, arguments: list[str]) -> int:
     else:
         limits = {"deadline": options.deadline, "floor": options.floor} if kind == "drain" else {}
         answer, targets = send_server_request({"command": kind, **limits}, options.server, options.socket)
-    if answer is None:
-        return UNREADABLE
-    if not answer["ok"]:
-        return REFUSED
-    for note in answer.get("notes", ()):
-        print(f"lvs-agent: {note}", file=sys.stderr)
+    answer = require_success(answer)
     ends = time.monotonic() + getattr(options, "wait", 0.0)
     while time.monotonic() < ends and _count_remaining(answer, targets):
         try:
@@ -333,9 +339,7 @@ def drain(kind: str, arguments: list[str]) -> int:
         except KeyboardInterrupt:
             print("lvs-agent: the server stays drained; to end the drain, run lvs-agent undrain", file=sys.stderr)
             raise
-        answer = send_request({"command": "drains"}, options.socket)
-        if answer is None:
-            return UNREADABLE
+        answer = require_answer(send_request({"command": "drains"}, options.socket))
     for row in answer["drains"]:
         print(_row(row))
     if targets and report_lost_master(options.socket, targets):
@@ -359,18 +363,12 @@ def announcement(kind: str, arguments: list[str]) -> int:
             help="the longest time to wait for packets to stop arriving (default: 0)",
         )
     options = p.parse_args(arguments)
-    answer = send_request({"command": kind}, options.socket)
-    if answer is None:
-        return UNREADABLE
-    if not answer["ok"]:
-        return REFUSED
+    answer = require_success(send_request({"command": kind}, options.socket))
     ends, quiet = time.monotonic() + getattr(options, "wait", 0.0), False
     watch = IdleWatch(Packets(answer["packets"], answer.get("all_packets")), time.monotonic())
     while time.monotonic() < ends and not quiet:
         time.sleep(0.2)
-        answer = send_request({"command": "announced"}, options.socket)
-        if answer is None:
-            return UNREADABLE
+        answer = require_answer(send_request({"command": "announced"}, options.socket))
         quiet = watch.is_idle(Packets(answer["packets"], answer.get("all_packets")), time.monotonic())
     for address, word in answer["announced"]["addresses"].items():
         print(f"{address}  {word}")

@@ -8,6 +8,7 @@ Data that is to be read back (`fmt`, `dump --format conf`) is written unchanged,
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 import sys
 from collections.abc import Iterator
@@ -44,6 +45,11 @@ def escaped() -> Iterator[None]:
         yield
     finally:
         sys.stdout, sys.stderr = before
+
+
+def has_colour(stream: TextIO) -> bool:
+    """Whether it is a terminal, and the user has not turned colours off."""
+    return stream.isatty() and "NO_COLOR" not in os.environ
 
 
 def data(text: str) -> None:

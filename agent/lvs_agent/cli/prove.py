@@ -5,16 +5,17 @@
 from __future__ import annotations
 
 import json
-import os
 import sys
 from collections.abc import Sequence
 
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
-from .check import choose_file, print_findings, print_skipped, read
+from ..text import format_count
+from .check import choose_file, print_skipped, read, require_valid
+from .output import has_colour
 from .parser import DEFAULT_FILE_HELP, add_format, parser
 
-SEES_ALL, STAYS_GREEN, ERRORS, UNREADABLE = 0, 1, 2, 3
-"""Exit statuses: all testable checks detect all faults; some do not; the file has errors; it is unreadable."""
+SEES_ALL, STAYS_GREEN = 0, 1
+"""Exit statuses: all testable checks detect all faults; some do not."""
 
 _MAX_SERVERS_SHOWN = 3
 
@@ -33,18 +34,13 @@ def main(arguments: list[str]) -> int:
     p.add_argument("-i", "--config-id", metavar="ID", help="the id of @ID lines (default: the short host name)")
     options = p.parse_args(arguments)
     options.file, options.config_id = choose_file(options.file, options.config_id)
-    config = read(options.file, options.config_id)
-    if config is None:
-        return UNREADABLE
-    if config.errors:
-        print_findings(config, "text")
-        return ERRORS
+    config = require_valid(read(options.file, options.config_id))
     print_skipped(config.findings)
     proofs = prove(config.document)
     if options.format == "json":
         print(json.dumps([_as_json(proof) for proof in proofs], indent=1))
     else:
-        print("\n".join(_lines(options.file, proofs, sys.stdout.isatty() and "NO_COLOR" not in os.environ)))
+        print("\n".join(_lines(options.file, proofs, has_colour(sys.stdout))))
     return STAYS_GREEN if any(proof.undetected for proof in proofs) else SEES_ALL
 
 
@@ -79,7 +75,7 @@ def _lines(file: str, proofs: Sequence[Proof], colour: bool) -> list[str]:
                 lines.append(f"    under {_servers(proof)}")
                 lines.append(f"    {suggest_remedy(proof, proofs)}")
         lines.append("")
-    total = f"{len(proofs)} different check{'s' * (len(proofs) != 1)}"
+    total = format_count(len(proofs), "different check")
     lines.append(f"{file}: {total}: {len(good)} see every fault, {len(green)} stay green, {len(open_)} not proven")
     return lines
 

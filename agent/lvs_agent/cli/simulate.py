@@ -19,11 +19,9 @@ from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
 from ..text import printable
-from .check import choose_file, print_findings, print_skipped, read_any_format
+from .check import ERRORS, OK, choose_file, print_skipped, read_any_format, require_valid
+from .commands import CommandError
 from .parser import DEFAULT_FILE_HELP, add_format, parser
-
-DONE, ERRORS, UNREADABLE = 0, 2, 3
-"""Exit statuses: done; an error in the file or in an option; the file cannot be read."""
 
 FORMS = "drain=SERVER, fail=SERVER, add=SERVER[,WEIGHT] or weight=SERVER,WEIGHT"
 MAX_CLIENTS = 100_000
@@ -48,29 +46,21 @@ def main(arguments: list[str]) -> int:
     try:
         names = dict(_parse_named_server(text) for text in options.servers)
     except ValueError as error:
-        print(f"lvs-agent: {error}", file=sys.stderr)
-        return ERRORS
+        raise CommandError(ERRORS, str(error)) from None
     options.file, options.config_id = choose_file(options.file, options.config_id)
-    config = read_any_format(options.file, options.config_id)
-    if config is None:
-        return UNREADABLE
-    if config.errors:
-        print_findings(config, "text")
-        return ERRORS
+    config = require_valid(read_any_format(options.file, options.config_id))
     print_skipped(config.findings)
     services = list(plan_checks.plan(add_stored_servers(config.document)).services.values())
     if options.only is not None:
         services = _select_services(services, options.only)
     if options.only is not None and not services:
         reason = f"{options.file} has no such virtual_server; write its name, ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT"
-        print(f"lvs-agent: --virtual-server {options.only}: {reason}", file=sys.stderr)
-        return ERRORS
+        raise CommandError(ERRORS, f"--virtual-server {options.only}: {reason}")
     servers = _list_servers(services)
     try:
         events = [event for text in options.event for event in _parse_event(text, names, servers)]
     except ValueError as error:
-        print(f"lvs-agent: {error}", file=sys.stderr)
-        return ERRORS
+        raise CommandError(ERRORS, str(error)) from None
     for service in services:
         if service.block.dns_pool and not service.real_servers:
             name = service.block.dns_pool.name
@@ -89,7 +79,7 @@ def main(arguments: list[str]) -> int:
         return ERRORS
     titles = {server.address: printable(server.name) for server in servers if server.name}
     _print_predictions(options, changes, {**titles, **{address: name for name, address in names.items()}})
-    return DONE
+    return OK
 
 
 def _parser() -> argparse.ArgumentParser:

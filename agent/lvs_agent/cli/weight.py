@@ -9,11 +9,10 @@ import sys
 from .operate import (
     DONE,
     LEFT,
-    REFUSED,
     SERVER_HELP,
-    UNREADABLE,
     report_lost_master,
     request_parser,
+    require_success,
     send_request,
     send_server_request,
 )
@@ -37,12 +36,7 @@ def main(arguments: list[str]) -> int:
         answer, targets = send_server_request(request, options.server, options.socket)
     else:
         answer, targets = send_request({"command": "weights"}, options.socket), []
-    if answer is None:
-        return UNREADABLE
-    if not answer["ok"]:
-        return REFUSED
-    for note in answer.get("notes", ()):
-        print(f"lvs-agent: {note}", file=sys.stderr)
+    answer = require_success(answer)
     if options.reset:
         print(f"lvs-agent: {options.server} has its configured weight", file=sys.stderr)
     for row in answer["weights"]:
