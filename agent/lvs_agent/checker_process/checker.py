@@ -234,7 +234,7 @@ class Checker:
         if self.announcements is not None:
             self.announcements.close()
         self.methods.stop()
-        self.pools.notices.close()
+        self.pools.notices.notifier.close()
 
     def handover(self) -> dict[str, str]:
         """The state that the next checker continues from: our services and the settings changed in the kernel."""
@@ -405,7 +405,7 @@ class Checker:
             self.host.scripts.revive()
             log.error("the helper that runs scripts died and is replaced")
             self.loop.watch(self.host.scripts.fileno(), select.EPOLLIN, self._on_scripts)
-            self.pools.notices.restart_readers()
+            self.pools.notices.notifier.on_helper_replaced()
             self.host.scripts.flush()
 
     def _reconcile(self, now: float) -> None:
@@ -449,7 +449,7 @@ class Checker:
                 "lateness": round(self.loop.lateness, 4),
             },
             "drains": self.drains.status(),
-            "pipes": self.pools.notices.status(),
+            "pipes": self.pools.notices.notifier.status(),
             "refused": [*self.table.refused, *([self.settings.sync.refused] if self.settings.sync.refused else [])],
             "sync_daemons": self.settings.sync.status(),
             "kernel": self.table.access_error or "ok",

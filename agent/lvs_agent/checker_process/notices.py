@@ -21,10 +21,7 @@ from ..pool import events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Pipe
-
     from ..checks.outcome import Outcome
-    from ..notify.mail import Mail
     from ..plan.checks import Service
     from ..problem import Finding
 
@@ -48,7 +45,6 @@ class Notices:
     """`start` runs a script without waiting for it."""
 
     def __init__(self, start: Callable[[Job], None]) -> None:
-        self._start = start
         self._secure = False
         self._script_user: model.UserGroup | None = None
         self._document: model.Document | None = None
@@ -86,10 +82,6 @@ class Notices:
                     keywords[_name_subject(service, server)] = configured
         self.notifier.configure_subjects(keywords)
 
-    def restart_readers(self) -> None:
-        """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        self.notifier.on_helper_replaced()
-
     def notify(self, service: Service, effect: events.Effect) -> None:
         """Notify of one change: run the script, write to the FIFOs, send the mail."""
         self._run_script(service, effect)
@@ -98,7 +90,7 @@ class Notices:
             self.notifier.write(line)
         document, mail_plan = self._document, self._mail_plan
         if document and mail_plan and effective.virtual_server_smtp_alert(document, service.block):
-            self._mail(plan_mail.quorum(mail_plan, service, effect))
+            self.notifier.send_mail(plan_mail.quorum(mail_plan, service, effect))
 
     def mail_check_changes(
         self,
@@ -114,7 +106,7 @@ class Notices:
                 continue
             if self._mail_plan.checks or server in changed_servers:
                 alive = state.server_states[server].up
-                self._mail(
+                self.notifier.send_mail(
                     plan_mail.check(
                         self._mail_plan, service.keepalived_name, server, check, outcome, up=up, alive=alive
                     )
@@ -124,24 +116,14 @@ class Notices:
         """Mail that servers went down because a reload removed them or the daemon stops."""
         for server in [str(each.server) for each in effects if isinstance(each, events.ServerDown)]:
             if self._mail_plan is not None and self._mail_enabled(service, server):
-                self._mail(plan_mail.removed(self._mail_plan, service.keepalived_name, server, stopping=stopping))
+                self.notifier.send_mail(
+                    plan_mail.removed(self._mail_plan, service.keepalived_name, server, stopping=stopping)
+                )
 
     def _mail_enabled(self, service: Service, server: str) -> bool:
         block = service.real_servers.get(server)
         document = self._document
         return block is not None and document is not None and effective.real_server_smtp_alert(document, block)
-
-    def _mail(self, mail: Mail | None) -> None:
-        if mail is not None:
-            self._start(Job((), mail=mail))
-
-    def close(self) -> None:
-        """Close all FIFOs."""
-        self.notifier.close()
-
-    def status(self) -> list[Pipe]:
-        """Ready for JSON."""
-        return [{"path": path, "dropped": pipe.fifo.dropped} for path, pipe in self.notifier.pipes.items()]
 
     def _run_script(self, service: Service, effect: events.Effect) -> None:
         """Run the script of a change, whose result replaces that of the opposite change."""
@@ -149,9 +131,10 @@ class Notices:
             if type(effect) not in keywords:
                 continue
             server = str(effect.server) if isinstance(effect, (events.ServerUp, events.ServerDown)) else ""
+            block = service.real_servers.get(server) if server else service.block
             subject = _name_subject(service, server)
             self.notifier.forget(subject, keywords.values())
-            script = script_of(service, effect)
+            script = None if block is None else getattr(block, keywords[type(effect)])
             if script is not None and script.argv:
                 self.notifier.run(subject, keywords[type(effect)], self._job(script, ()))
 
@@ -165,22 +148,6 @@ class Notices:
 
 def _name_subject(service: Service, server: str = "") -> str:
     return f"server {server} of {service.name}" if server else f"service {service.name}"
-
-
-def script_of(service: Service, effect: events.Effect) -> model.Script | None:
-    """The script configured for this change, if any."""
-    if isinstance(effect, (events.ServerUp, events.ServerDown)):
-        block = service.real_servers.get(str(effect.server))
-        if block is None:
-            return None
-        return block.notify_up if isinstance(effect, events.ServerUp) else block.notify_down
-    if isinstance(effect, events.QuorumUp):
-        return service.block.quorum_up
-    if isinstance(effect, events.QuorumDown):
-        return service.block.quorum_down
-    if isinstance(effect, events.BackupIn):
-        return service.block.failover_up
-    return service.block.failover_down if isinstance(effect, events.BackupOut) else None
 
 
 def line_of(service: Service, effect: events.Effect) -> str | None:

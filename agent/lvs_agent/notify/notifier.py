@@ -10,11 +10,14 @@ from __future__ import annotations
 import itertools
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
-from typing import Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from ..problem import Finding, make_finding
 from .job import Job, Report
 from .pipe import Pipe, PipeSettings
+
+if TYPE_CHECKING:
+    from .mail import Mail
 
 
 @dataclass
@@ -99,6 +102,11 @@ class Notifier:
         for pipe in self.pipes.values():
             pipe.write(line)
 
+    def send_mail(self, mail: Mail | None) -> None:
+        """Have the helper send a mail, if there is one."""
+        if mail is not None:
+            self._start(Job((), mail=mail))
+
     def on_report(self, report: Report) -> None:
         """Take the helper's news about a notify script or a reader."""
         if report.number in self._runs:
@@ -115,6 +123,10 @@ class Notifier:
         """Keep the FIFOs and their readers working. Call this once a second."""
         for pipe in self.pipes.values():
             pipe.supervise()
+
+    def status(self) -> list[Any]:
+        """The FIFOs, ready for JSON."""
+        return [{"path": path, "dropped": pipe.fifo.dropped} for path, pipe in self.pipes.items()]
 
     def list_problems(self) -> list[Finding]:
         """List the failed FIFOs, and the scripts that failed for the present state of their subjects."""

@@ -17,7 +17,6 @@ from ..vrrp.events import Notice
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..notify.mail import Mail
     from ..plan.process import Process
     from ..plan.vrrp import Group, Instance, Plan, Scripts
 
@@ -29,7 +28,7 @@ class Notices:
     """`start` runs a script without waiting for it; `send` passes the change on to SNMP and D-Bus."""
 
     def __init__(self, start: Callable[[Job], None], send: Callable[[StateEvent], None]) -> None:
-        self._start, self._send = start, send
+        self._send = send
         self._process: Process | None = None
         self.notifier = Notifier(start)
 
@@ -45,14 +44,6 @@ class Notices:
         keywords = {f"instance {name}": _list_keywords(instance.scripts) for name, instance in plan.instances.items()}
         keywords.update({f"group {group.name}": _list_keywords(group.scripts) for group in plan.groups})
         self.notifier.configure_subjects(keywords)
-
-    def revived(self) -> None:
-        """Start the FIFOs' readers again, because the helper process that ran them was replaced."""
-        self.notifier.on_helper_replaced()
-
-    def close(self) -> None:
-        """Close all FIFOs."""
-        self.notifier.close()
 
     def instance(
         self, plan: Instance, notice: Notice, state: str, priority: int, source: bytes = b"", reason: str = ""
@@ -72,7 +63,7 @@ class Notices:
         words = ("INSTANCE", plan.name, notice.value, str(priority))
         self._run(plan.scripts, notice, () if notice is Notice.MASTER_RX_LOWER_PRI else words, f"instance {plan.name}")
         if self._process is not None and self._process.mailing is not None:
-            self._mail(self._process.mailing.instance(plan.name, notice))
+            self.notifier.send_mail(self._process.mailing.instance(plan.name, notice))
 
     def group(self, each: Group, notice: Notice) -> None:
         """Notify of one sync group."""
@@ -84,15 +75,11 @@ class Notices:
         self.notifier.write(f'GROUP "{each.name}" {notice.value} 0')
         self._run(each.scripts, notice, ("GROUP", each.name, notice.value, "0"), f"group {each.name}")
         if self._process is not None and self._process.mailing is not None:
-            self._mail(self._process.mailing.group(each.name, notice))
+            self.notifier.send_mail(self._process.mailing.group(each.name, notice))
 
     def state(self, name: str, state: str, priority: int) -> None:
         """Write a virtual router's present state to the FIFOs only."""
         self.notifier.write(f'INSTANCE "{name}" {state} {priority}')
-
-    def status(self) -> list[dict[str, object]]:
-        """JSON-able."""
-        return [{"path": path, "dropped": pipe.fifo.dropped} for path, pipe in self.notifier.pipes.items()]
 
     def _run(self, scripts: Scripts, notice: Notice, words: tuple[str, ...], subject: str) -> None:
         """Run the notice's own script, then `notify` with the change as arguments."""
@@ -105,10 +92,6 @@ class Notices:
             self.notifier.run(subject, _name_keyword(notice), self._job(own, ()))
         if scripts.always is not None and words:
             self.notifier.run(subject, "notify", replace(self._job(scripts.always, words), same_event=has_own))
-
-    def _mail(self, mail: Mail | None) -> None:
-        if mail is not None:
-            self._start(Job((), mail=mail))
 
     def _job(self, script: model.Script, words: tuple[str, ...]) -> Job:
         user, owners_group = script.user, script.group

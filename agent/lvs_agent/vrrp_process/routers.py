@@ -218,7 +218,7 @@ class Routers:
         self.tracking.close()
         for each in self.plan.groups:
             self.notices.group(each, Notice.STOP)
-        self.notices.close()
+        self.notices.notifier.close()
         self.scripts.close()
 
     def reload(self, plan: plan_vrrp.Plan) -> None:
@@ -824,7 +824,7 @@ class Routers:
             self.loop.forget(self.scripts.fileno())
             self.scripts.revive()
             self.tracking.forget_running()
-            self.notices.revived()
+            self.notices.notifier.on_helper_replaced()
             self.filter.revived()
             self.units.on_helper_replaced()
             self.scripts.flush()

@@ -53,7 +53,7 @@ def report(routers: Routers) -> VrrpRouters:
         "acquisitions": routers.acquisitions.status(),
         "units": routers.units.status(),
         "tracking": tracking.status(),
-        "notify_fifo": routers.notices.status(),
+        "notify_fifo": routers.notices.notifier.status(),
         "lateness_seconds": round(routers.loop.lateness, 6),
         "stalls": routers.loop.stalls,
         "packets_for_others": routers.sockets.unheard,

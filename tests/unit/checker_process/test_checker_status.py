@@ -60,7 +60,7 @@ def checker(last, drains=None, failed=False):
         ),
         checks=SimpleNamespace(presence=None),
         dns=SimpleNamespace(status=dict),
-        pools=SimpleNamespace(history=History(), notices=silent, loads=silent),
+        pools=SimpleNamespace(history=History(), notices=SimpleNamespace(notifier=silent), loads=silent),
         drains=SimpleNamespace(status=list),
         removed=SimpleNamespace(status=list),
         weights={},
