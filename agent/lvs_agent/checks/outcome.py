@@ -126,9 +126,9 @@ class Conversation(ABC):
     def received(self, data: bytes) -> Step:
         """Handle received bytes (never b"")."""
 
-    @abstractmethod
     def ended(self) -> Outcome:
-        """The peer has closed its side."""
+        """The peer has closed its side. By default that is too early."""
+        return Outcome(False, "closed without a response", kind=self.END_KIND)
 
     def on_read_error(self, text: str) -> Outcome:
         """Reading from the connection failed. text: the error."""

@@ -14,14 +14,30 @@ if TYPE_CHECKING:
 
 
 class Upgradable(Conversation):
-    """A conversation that can continue inside TLS. `opened` is called a second time after the handshake."""
+    """A session with a database, which can continue inside TLS. `opened` is called again after the handshake."""
 
-    __slots__ = ("uses_tls",)
+    __slots__ = ("_is_idle", "_is_last", "_known_outcome", "uses_tls")
     END_KIND = FailureKind.REFUSED
 
-    def __init__(self) -> None:
+    def __init__(self, *, keeps_session: bool) -> None:
         self.uses_tls = False
         """Set by the step whose bytes are the last in clear text."""
+        self._is_last, self._is_idle = not keeps_session, False
+        self._known_outcome: Outcome | None = None
+        """Set while the rest cannot change the outcome: MySQL's handshake, or PostgreSQL's ROLE_QUERY."""
+
+    @property
+    def stays_open(self) -> bool:
+        """Whether the server is ready for a query."""
+        return self._is_idle
+
+    def ended(self) -> Outcome:
+        """The server closed the connection too early."""
+        return self._known_outcome or super().ended()
+
+    def on_timeout(self) -> Outcome | None:
+        """A known outcome counts even if the server delays the rest, as MySQL's connection_control does a login."""
+        return self._known_outcome
 
 
 class StartTls(Conversation):

@@ -174,10 +174,6 @@ class _Session(Conversation):
         except ValueError as error:
             return b"", Outcome(False, f"response is not LDAP: {error}")
 
-    def ended(self) -> Outcome:
-        """The server closed the connection too early."""
-        return Outcome(False, "closed without a response")
-
     def _message(self, operation: Element) -> Step:
         if operation.tag == _ENTRY:
             self._entries.append(operation.content)

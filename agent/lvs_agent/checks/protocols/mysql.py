@@ -35,7 +35,7 @@ _LONG_PASSWORD, _CONNECT_WITH_DB, _PROTOCOL_41, _SSL = 0x1, 0x8, 0x200, 0x800
 _SECURE_CONNECTION, _PLUGIN_AUTH, _TRANSACTIONS = 0x8000, 0x80000, 0x2000
 _UTF8 = 33
 _OK, _AUTH_MORE, _SWITCH, _ERROR = 0x00, 0x01, 0xFE, 0xFF
-_FAST, _FULL = 3, 4
+_FAST = 3
 _MAX_EOF_SIZE, _LOCAL_FILE = 8, 0xFB
 _QUIT, _QUERY = b"\x01", b"\x03"
 _PROBE_USER = "lvs-agent"
@@ -134,28 +134,13 @@ def _decode_row(content: bytes) -> tuple[str, ...]:
 
 
 class _Session(Upgradable):
-    __slots__ = (
-        "_buffer",
-        "_check",
-        "_columns",
-        "_examination",
-        "_greeted",
-        "_handle",
-        "_is_idle",
-        "_is_last",
-        "_known_outcome",
-        "_names",
-        "_node",
-        "_rows",
-    )
+    __slots__ = ("_buffer", "_check", "_columns", "_examination", "_greeted", "_handle", "_names", "_node", "_rows")
 
     def __init__(self, check: MysqlCheck) -> None:
-        super().__init__()
+        super().__init__(keeps_session=check.keeps_session)
         self._check = check
         self._buffer = b""
         self._handle: Callable[[int, bytes], Step] = self._greeting
-        self._known_outcome: Outcome | None = None
-        """The outcome, if it is known before the handshake is complete."""
         self._greeted = _Greeting("", _NATIVE, b"", offers_tls=False)
         self._examination = examine_node(asks_role=check.asks_role)
         self._node: Node | None = None
@@ -163,12 +148,6 @@ class _Session(Upgradable):
         self._columns = -1
         self._names: list[str] = []
         self._rows: Rows = None
-        self._is_last, self._is_idle = not check.keeps_session, False
-
-    @property
-    def stays_open(self) -> bool:
-        """Whether the server is ready for a query."""
-        return self._is_idle
 
     def ask_again(self, *, is_last: bool) -> bytes:
         """Repeat all queries."""
@@ -204,14 +183,6 @@ class _Session(Upgradable):
             if outcome is not None:
                 return reply, outcome
         return reply, None
-
-    def ended(self) -> Outcome:
-        """The server closed the connection too early."""
-        return self._known_outcome or Outcome(False, "closed without a response", kind=self.END_KIND)
-
-    def on_timeout(self) -> Outcome | None:
-        """A greeting counts even if the server delays its answer to the login (MySQL's connection_control)."""
-        return self._known_outcome
 
     def _refuse(self, data: bytes) -> Outcome:
         return Outcome(False, f"response is not MySQL's: {make_excerpt(data, 40, self._check.passwd)!r}")

@@ -164,9 +164,6 @@ class _Greeting(Conversation):
             return b"", Outcome(True, "answers")
         return b"", Outcome(False, f"response is not PostgreSQL's: {data[:40]!r}")
 
-    def ended(self) -> Outcome:
-        return Outcome(False, "closed without a response")
-
 
 def message(kind: bytes, content: bytes) -> bytes:
     """Encode one message."""
@@ -174,36 +171,16 @@ def message(kind: bytes, content: bytes) -> bytes:
 
 
 class _Session(Upgradable):
-    __slots__ = (
-        "_awaits_tls",
-        "_buffer",
-        "_check",
-        "_is_idle",
-        "_is_last",
-        "_known_outcome",
-        "_logged_in",
-        "_login",
-        "_nonce",
-        "_rows",
-        "_scram",
-    )
+    __slots__ = ("_awaits_tls", "_buffer", "_check", "_logged_in", "_login", "_nonce", "_rows", "_scram")
 
     def __init__(self, check: PgsqlCheck, login: str, nonce: str) -> None:
-        super().__init__()
+        super().__init__(keeps_session=check.keeps_session)
         self._check, self._login, self._nonce = check, login, nonce
         self._awaits_tls = False
         self._buffer = b""
         self._scram: Scram | None = None
         self._logged_in = False
         self._rows = 0
-        self._known_outcome: Outcome | None = None
-        """Set while ROLE_QUERY runs, whose failure is none of the check."""
-        self._is_last, self._is_idle = not check.keeps_session, False
-
-    @property
-    def stays_open(self) -> bool:
-        """Whether the server is ready for a query."""
-        return self._is_idle
 
     def ask_again(self, *, is_last: bool) -> bytes:
         """Repeat the query."""
@@ -253,14 +230,6 @@ class _Session(Upgradable):
             if outcome is not None:
                 return reply, outcome
         return reply, None
-
-    def ended(self) -> Outcome:
-        """The server closed the connection too early."""
-        return self._known_outcome or Outcome(False, "closed without a response", kind=self.END_KIND)
-
-    def on_timeout(self) -> Outcome | None:
-        """The user's query decides."""
-        return self._known_outcome
 
     def _negotiate_tls(self, data: bytes) -> Step:
         """Handle the response to the SSLRequest. Only a single letter is valid: more bytes could be an attacker's."""

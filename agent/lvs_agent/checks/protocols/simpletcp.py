@@ -64,7 +64,7 @@ class _Session(Conversation):
 
     def ended(self) -> Outcome:
         """The answer is complete and does not match."""
-        return self.on_timeout() or Outcome(False, "closed without a response")
+        return self.on_timeout() or super().ended()
 
     def on_timeout(self) -> Outcome | None:
         """A server that has responded and keeps the connection open is not silent."""

@@ -129,7 +129,3 @@ class _StreamRequest(Conversation):
         if len(self._buffer) > MAX_HEADER_SIZE:
             return b"", Outcome(False, "the response header is too long")
         return b"", None
-
-    def ended(self) -> Outcome:
-        """The server closed the connection too early."""
-        return Outcome(False, "closed without a response")
