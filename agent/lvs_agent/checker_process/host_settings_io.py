@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils import paths
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io
+from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
 
 from ..ipvs.table import Forward
 from ..problem import Finding, make_finding
-from ..system.nftables_io import lacks_rules
+from ..system.nftables_io import INET, lacks_rules
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
     from ..plan.checks import Service
     from ..pool.state import State
 
-_INET = 1  # NFPROTO_INET
 _UNTRACKED = "lvs_untracked"
 _LOADING_FILES = (f"{paths.SETTINGS_FOLDER}/{_UNTRACKED}.nft", f"{paths.SETTINGS_FOLDER}/firewall-director")
 """The table's rules and the script that loads them. The loss of one of them may be the cause."""
@@ -51,7 +51,7 @@ def list_lost_settings(
     if "forwarding-off" not in lost and (root / "proc/net/ip_vs").exists():
         yield from _check_forwarding(services, root)
     is_needed = any(f"inet {_UNTRACKED} " in line for file in _LOADING_FILES for line in _read(root, file))
-    if is_needed and lacks_rules(_INET, _UNTRACKED, 1):
+    if is_needed and lacks_rules(INET, _UNTRACKED, 1):
         text = f"nftables has no rule in {_UNTRACKED}, so the firewall drops packets of DR and TUN as invalid"
         remedy = "run systemctl restart lvs-firewall@director; if that does not help, run lvs.cluster.site"
         yield make_finding("conntrack", _UNTRACKED, text, remedy)
@@ -97,7 +97,4 @@ def list_stuck_clients(
 
 
 def _read(root: Path, path: str) -> list[str]:
-    try:
-        return (root / path.lstrip("/")).read_text(encoding="utf-8", errors="replace").splitlines()
-    except OSError:
-        return []
+    return read_text(root / path.lstrip("/")).splitlines()

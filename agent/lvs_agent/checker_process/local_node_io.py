@@ -11,7 +11,7 @@ from ..checks.route_io import look_up_route
 from ..system import nftables_io
 from ..system.addresses_io import list_addresses
 from .local_node import Kernel
-from .sync_daemons import BACKUP_ONLY, backup_only
+from .sync_daemons import backup_only
 
 
 def accepts(address: str) -> bool:
@@ -21,7 +21,7 @@ def accepts(address: str) -> bool:
 
 def set_backup_only(value: bool) -> None:
     """Set the sysctl. Raises OSError."""
-    with open(BACKUP_ONLY, "w", encoding="ascii") as file:
+    with open("/proc/sys/net/ipv4/vs/backup_only", "w", encoding="ascii") as file:
         file.write(str(int(value)))
 
 

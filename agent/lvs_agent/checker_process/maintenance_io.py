@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_address
+
+from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
 
 HOSTS = "/etc/hosts"
 
@@ -31,17 +34,8 @@ def files(folder: str) -> frozenset[str]:
 def hosts(path: str = HOSTS) -> dict[str, list[str]]:
     """The host names by address in the file; no name server is queried."""
     names: dict[str, list[str]] = {}
-    try:
-        with open(path, encoding="utf-8", errors="replace") as file:
-            lines = file.read().splitlines()
-    except OSError:
-        return names
-    for line in lines:
-        words = line.partition("#")[0].split()
-        try:
-            address = str(ip_address(words[0])) if words else ""
-        except ValueError:
-            continue
-        if address:
-            names.setdefault(address, []).extend(words[1:])
+    for line in read_text(path).splitlines():
+        with contextlib.suppress(ValueError):  # an empty line, or no address
+            address, *own = line.partition("#")[0].split()
+            names.setdefault(str(ip_address(address)), []).extend(own)
     return names

@@ -10,17 +10,18 @@ import contextlib
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
+
 from ..plan.checks import service_name
 from ..problem import Finding, make_finding
 from ..system.namespaces_io import inside
-from ..system.nftables_io import lacks_rules
+from ..system.nftables_io import INET, lacks_rules
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-_INET = 1  # NFPROTO_INET
 _CONNTRACK = Path("/proc/sys/net/ipv4/vs/conntrack")
 _REMEDY = "run lvs.cluster.site; see lvs-agent doctor"
 
@@ -35,14 +36,14 @@ def list_missing_rules(document: model.Document) -> list[Finding]:
 
 def _examine(document: model.Document) -> Iterator[Finding]:
     marked = [server for server in document.virtual_servers if server.ports]
-    if marked and lacks_rules(_INET, "lvs_ports", 1):
+    if marked and lacks_rules(INET, "lvs_ports", 1):
         for server in marked:
             name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
             yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}", _REMEDY)
     translated = [server for server in document.virtual_servers if server.snat]
     if not translated:
         return
-    cause = "nftables has no rule in lvs_snat" if lacks_rules(_INET, "lvs_snat", 1) else _check_tracking()
+    cause = "nftables has no rule in lvs_snat" if lacks_rules(INET, "lvs_snat", 1) else _check_tracking()
     if cause:
         for server in translated:
             name, source = service_name(server), server.snat_address or "this director's address"
@@ -50,7 +51,4 @@ def _examine(document: model.Document) -> Iterator[Finding]:
 
 
 def _check_tracking() -> str:
-    try:
-        return "net.ipv4.vs.conntrack is 0" if _CONNTRACK.read_text(encoding="ascii").strip() == "0" else ""
-    except OSError:
-        return ""
+    return "net.ipv4.vs.conntrack is 0" if read_text(_CONNTRACK) == "0" else ""

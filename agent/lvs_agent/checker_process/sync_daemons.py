@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..ipvs.stats import STATE_BACKUP, STATE_MASTER, Daemon
 from ..ipvs.sync_interface_io import find_index, is_deaf
-from ..ipvs.sysctls_io import large_sync_socket
+from ..ipvs.sysctls_io import large_sync_socket, read_switch
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
@@ -40,17 +40,12 @@ FLUSH_TIME = 4.0
 it holds when it is stopped is lost."""
 MIN_BACKUP_MAXLEN = 1024
 """The kernel raises a backup daemon's maxlen to this, and drops a longer message."""
-BACKUP_ONLY = "/proc/sys/net/ipv4/vs/backup_only"
 _ROLE_NAMES = {STATE_MASTER: "master", STATE_BACKUP: "backup"}
 
 
 def backup_only() -> bool:
     """Whether this kernel forwards nothing while a backup daemon runs."""
-    try:
-        with open(BACKUP_ONLY, encoding="ascii") as file:
-            return file.read().strip() != "0"
-    except OSError:
-        return False
+    return bool(read_switch("backup_only"))
 
 
 def desired_daemons(

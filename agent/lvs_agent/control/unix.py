@@ -101,14 +101,14 @@ class Server:
         if len(same) >= MAX_CLIENTS:
             idle = [each for each in same if not each.waits and not each.outbox]
             if idle:
-                self.drop(min(idle, key=_since))
+                self.drop(min(idle, key=lambda client: client.since))
             else:
                 client.refuse(f"{MAX_CLIENTS} clients wait for responses already; try again")
 
     def _limit_unread(self) -> None:
         """Disconnect the clients that have not read for longest, while more than MAX_UNREAD bytes wait."""
         while sum(len(each.outbox) for each in self.clients) > MAX_UNREAD:
-            self.drop(min((each for each in self.clients if each.outbox), key=_since))
+            self.drop(min((each for each in self.clients if each.outbox), key=lambda client: client.since))
 
     def drop(self, client: Client) -> None:
         """Close one client's connection."""
@@ -125,14 +125,8 @@ class Server:
         self.clients.clear()
         self.sock.close()
         if unlink:
-            try:
+            with contextlib.suppress(OSError):
                 os.unlink(self.path)
-            except OSError:
-                pass
-
-
-def _since(client: Client) -> float:
-    return client.since
 
 
 def ask(request: Mapping[str, object], path: str = PATH, timeout: float = 10.0) -> dict[str, Any]:

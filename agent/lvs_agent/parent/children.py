@@ -16,8 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 
 from ..ipc import direct_io
 from ..ipc import messages as m
-from ..plan import monitoring as plan_dbus
-from ..plan import monitoring as plan_snmp
+from ..plan.monitoring import dbus_enabled, snmp_settings
 from ..plan.parent import VRRP_PARTS
 from .child import ChildKind
 
@@ -40,7 +39,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
     def snmp(channel: Channel, document: model.Document, _resume: Mapping[str, str]) -> int:
         from ..snmp_process import child as snmp_child  # noqa: PLC0415 - seldom wanted
 
-        settings_of = partial(plan_snmp.snmp_settings, option=options.snmp, socket=options.snmp_socket)
+        settings_of = partial(snmp_settings, option=options.snmp, socket=options.snmp_socket)
         return snmp_child.run(channel, document, settings_of, planned())
 
     def vrrp(channel: Channel, document: model.Document, resume: Mapping[str, str]) -> int:
@@ -221,8 +220,8 @@ def _has_segment_watch(document: model.Document, _options: Options) -> bool:
 
 
 def _has_snmp(document: model.Document, options: Options) -> bool:
-    return plan_snmp.snmp_settings(document, option=options.snmp).any_enabled
+    return snmp_settings(document, option=options.snmp).any_enabled
 
 
 def _has_dbus(document: model.Document, options: Options) -> bool:
-    return options.vrrp and plan_dbus.dbus_enabled(document)
+    return options.vrrp and dbus_enabled(document)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 
-from ..system.processes_io import sample
+from ..system.processes_io import open_pidfd, sample
 
 _MAX_READ_SIZE = 4096
 
@@ -49,12 +49,9 @@ class Ends:
 
     def watch(self, pid: int) -> int | None:
         """The pidfd to watch; None if the process has ended or pidfds are not supported."""
-        if pid not in self._descriptors:
-            try:
-                self._descriptors[pid] = os.pidfd_open(pid)
-            except (OSError, AttributeError):  # Python was built for an older kernel
-                return None
-        return self._descriptors[pid]
+        if pid not in self._descriptors and (descriptor := open_pidfd(pid)) is not None:
+            self._descriptors[pid] = descriptor
+        return self._descriptors.get(pid)
 
     def forget(self, pid: int) -> int | None:
         """Remove a process and return its open pidfd, so that the caller can end its watch and then `close` it."""

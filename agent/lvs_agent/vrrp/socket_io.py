@@ -12,6 +12,7 @@ import contextlib
 import ctypes
 import socket
 import struct
+import sys
 from collections.abc import Iterable, Sequence
 
 from ..text import octets
@@ -80,9 +81,8 @@ class AdvertSocket:
     def join(self, groups: Iterable[bytes]) -> None:
         """Join exactly these multicast groups, and leave others. Raises OSError; another call continues from there."""
         desired = frozenset(groups)
-        for group, joining in [(g, False) for g in self._joined - desired] + [
-            (g, True) for g in desired - self._joined
-        ]:
+        for group in (*(self._joined - desired), *(desired - self._joined)):
+            joining = group in desired
             if self.family == 4:
                 option = socket.IP_ADD_MEMBERSHIP if joining else socket.IP_DROP_MEMBERSHIP
                 self._socket.setsockopt(socket.IPPROTO_IP, option, struct.pack("=4s4si", group, bytes(4), self.index))
@@ -110,9 +110,7 @@ class AdvertSocket:
         for _datagram in range(limit):
             try:
                 datagrams.append(self._receive4() if self.family == 4 else self._receive6())
-            except BlockingIOError:
-                break
-            except OSError:  # a pending error of the interface (ENETDOWN); reading it has cleared it
+            except OSError:  # none waits; or a pending error of the interface (ENETDOWN), which reading has cleared
                 break
         return datagrams
 
@@ -126,7 +124,7 @@ class AdvertSocket:
             if kind == socket.IPV6_PKTINFO:
                 destination = data[:16]
             elif kind == _IPV6_HOPLIMIT:
-                hops = int.from_bytes(data[:4], "little" if struct.pack("=H", 1)[0] else "big")
+                hops = int.from_bytes(data[:4], sys.byteorder)
         source = socket.inet_pton(socket.AF_INET6, address[0].partition("%")[0])
         return Datagram(source, destination, hops, payload)
 
