@@ -81,7 +81,9 @@ def batch(kernel_objects: Sequence[KernelObject], indexes: Mapping[str, int], *,
 
     Objects on an interface that does not exist are left out: they cannot be added and need not be removed.
     """
-    usable = tuple(kernel_object for kernel_object in kernel_objects if _interfaces(kernel_object) <= indexes.keys())
+    usable = tuple(
+        kernel_object for kernel_object in kernel_objects if list_interfaces(kernel_object) <= indexes.keys()
+    )
     ordered = usable[::-1] if remove else usable
     messages = tuple(
         message(kernel_object, indexes, sequence, remove=remove) for sequence, kernel_object in enumerate(ordered)
@@ -105,7 +107,8 @@ def join_vrfs_batch(vrfs: Mapping[Device, int]) -> Batch:
     return Batch(tuple(vrfs), messages, frozenset())
 
 
-def _interfaces(kernel_object: KernelObject) -> AbstractSet[str]:
+def list_interfaces(kernel_object: KernelObject) -> AbstractSet[str]:
+    """The interfaces that must exist before an object can be set."""
     if isinstance(kernel_object, Address):
         return {kernel_object.interface}
     if isinstance(kernel_object, Route):

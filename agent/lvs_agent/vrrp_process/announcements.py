@@ -5,16 +5,14 @@
 from __future__ import annotations
 
 import errno
-import ipaddress
 import os
 from collections.abc import Hashable, Iterable
 from typing import TYPE_CHECKING, Callable
 
-from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames as segment_frames
-
 from ..link import state as link
 from ..vrrp import announce
 from ..vrrp.socket_io import Frames
+from .rival_probe import encode_frame
 
 if TYPE_CHECKING:
     from collections import Counter
@@ -106,15 +104,10 @@ class Announcements:
             if address not in self._frames:
                 continue
             name, index, announcement = self._frames[address]
-            mac, vip = announcement[6:12].hex(":"), ipaddress.ip_address(address.address)
-            source = sources.get(address.interface)
-            if isinstance(vip, ipaddress.IPv4Address):
-                frame = segment_frames.arp_probe(mac, mac, vip)
-            elif source is not None:
-                frame = segment_frames.solicitation(mac, mac, source, vip)
-            else:
+            source = sources.get(address.interface, b"")
+            if len(address.address) > 4 and not source:
                 return {}
-            probes[address.address] = (name, index, frame)
+            probes[address.address] = (name, index, encode_frame(announcement[6:12], source, address.address))
         return probes
 
     def _bundle(self, addresses: tuple[Hashable, ...]) -> dict[tuple[str, int], Frames]:
@@ -132,8 +125,7 @@ class Announcements:
             self._counters[f"announce_{errno.errorcode.get(error, str(error))}"] += 1
 
 
-def _find_link_local(links: link.Links, name: str, vips: set[bytes], preferred: bytes) -> ipaddress.IPv6Address | None:
+def _find_link_local(links: link.Links, name: str, vips: set[bytes], preferred: bytes) -> bytes:
     """Return an interface's own link-local address, at which it receives the replies to its probes."""
     interface = link.named(links, name)
-    source = link.primary(interface, 6, vips, preferred) if interface is not None else None
-    return ipaddress.IPv6Address(source) if source else None
+    return b"" if interface is None else link.primary(interface, 6, vips, preferred) or b""

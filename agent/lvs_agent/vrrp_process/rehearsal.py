@@ -9,12 +9,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..link.netlink_io import batch
-from ..link.state import Address, Device, Interface, KernelAddress, Raised, Route
+from ..link.netlink_io import batch, list_interfaces
+from ..link.state import Device, Interface, KernelAddress
 from .instance import VirtualRouter
 
 if TYPE_CHECKING:
-    from ..link.state import KernelObject
     from ..plan.vrrp import Plan
 
 _HELD = (KernelAddress(bytes([10, 0, 0, 1]), 24, 0, 0), KernelAddress(bytes([0xFE, 0x80, *bytes(13), 1]), 64, 253, 0))
@@ -33,7 +32,8 @@ class _NoPacer:
 def rehearse(plan: Plan) -> None:
     """Raise the exception that this plan would cause in the VRRP process."""
     things = [*plan.static_objects, *(thing for each in plan.instances.values() for thing in each.master_objects)]
-    names = {name for thing in things for name in _interfaces(thing)}
+    names = {name for thing in things for name in list_interfaces(thing)}
+    names |= {thing.name for thing in things if isinstance(thing, Device)}
     names |= {name for each in plan.instances.values() for name in (each.interface, *each.own.advert_interfaces)}
     links = {at: Interface(at, name, 0x41, bytes(6), 1500, _HELD) for at, name in enumerate(sorted(names), 1)}
     for remove in (False, True):
@@ -43,11 +43,3 @@ def rehearse(plan: Plan) -> None:
         router.place = router.read_place(links)
         router.prepare(links, lambda _interface: True)
         router.expect()
-
-
-def _interfaces(thing: KernelObject) -> tuple[str, ...]:
-    if isinstance(thing, (Address, Raised)):
-        return (thing.interface,)
-    if isinstance(thing, Device):
-        return thing.name, thing.base
-    return tuple(hop.interface for hop in thing.hops if hop.interface) if isinstance(thing, Route) else ()

@@ -59,13 +59,14 @@ def encode_probe(plan: Instance, vip: link.Address, links: link.Links, *, like_c
     tested = [source] if source else []
     if plan.family == 4:
         tested.append(_NOBODY)
-    proxy_tests = {address: frames.make_broadcast(_encode_frame(interface, source, address)) for address in tested}
-    frame = _encode_frame(interface, source, vip.address)
+    proxy_tests = {address: frames.make_broadcast(encode_frame(interface.mac, source, address)) for address in tested}
+    frame = encode_frame(interface.mac, source, vip.address)
     return Probe(interface, frame if like_client else frames.make_broadcast(frame), proxy_tests, virtual_mac)
 
 
-def _encode_frame(interface: link.Interface, source: bytes, address: bytes) -> bytes:
-    mac, target = interface.mac.hex(":"), ipaddress.ip_address(address)
+def encode_frame(own_mac: bytes, source: bytes, address: bytes) -> bytes:
+    """Return the frame that asks who has a packed address. source: only for IPv6."""
+    mac, target = own_mac.hex(":"), ipaddress.ip_address(address)
     if isinstance(target, ipaddress.IPv4Address):
         return frames.arp_probe(mac, mac, target)
     return frames.solicitation(mac, mac, ipaddress.IPv6Address(source), target)
