@@ -211,14 +211,15 @@ def test_what_the_rules_say() -> None:
     "alert", yaml.safe_load(RULES.read_text())["groups"][0]["rules"], ids=lambda each: each["alert"]
 )
 def test_each_alert_fires_when_it_should_and_only_then(tmp_path, alert) -> None:
-    name = alert["alert"]
+    name, rules = alert["alert"], tmp_path / "rules.yml"
+    rules.write_text(json.dumps({"groups": [{"name": name, "rules": [alert]}]}))  # each rule runs 1,800 times
     for number, (series, firing) in enumerate(zip(FIRES[name], (True, False, True))):
         rows = [{"series": key, "values": values} for key, values in series.items()]
         query = f'count(ALERTS{{alertname="{name}",alertstate="firing"}}) > 0 or vector(0)'
         expected = {"expr": query, "eval_time": "30h", "exp_samples": [{"labels": "{}", "value": 0}]}
         test = {"interval": "1m", "input_series": rows, "promql_expr_test": [expected]}
         path = tmp_path / f"{number}.yml"
-        path.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": [test]}))
+        path.write_text(json.dumps({"rule_files": [str(rules)], "evaluation_interval": "1m", "tests": [test]}))
         done = promtool("test", "rules", path)
         # promtool has no "fires somehow": without firing the query gives 0, and with it the test fails
         assert (done.returncode != 0) == firing, f"{name} {series} {done.stdout}{done.stderr}"
