@@ -5,7 +5,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The documentation of the modules that only the collection itself calls.
+    """The documentation of the modules and filters that only the collection itself calls.
 
     Such a module lists its options only because ansible-test compares them with its argument spec.
     """

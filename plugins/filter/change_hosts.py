@@ -7,39 +7,15 @@ DOCUMENTATION = r"""
 name: change_hosts
 short_description: List the hosts of a play of a change (playbook step)
 version_added: 1.1.0
-description:
-  - This filter is internal to the playbooks C(site), C(upgrade), C(rollback) and C(verify), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: groups, play
-options:
-  _input:
-    description: The variable C(hostvars), or V(none) if it is not defined.
-    type: raw
-    required: true
-  groups:
-    description: The variable C(groups).
-    type: dict
-    required: true
-  play:
-    description: The play that asks.
-    type: str
-    choices: [examine, inspect, prepare, order, turns, settle, judge, reverts, finish, report]
-    required: true
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Show the order in which the directors are changed
-  ansible.builtin.debug:
-    msg: "{{ hostvars | lvs.cluster.change_hosts(groups, 'turns') }}"
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description: A pattern for the keyword C(hosts).
-  type: list
-  elements: str
-"""
+RETURN = ""
 
 from typing import Callable
 

@@ -7,38 +7,15 @@ DOCUMENTATION = r"""
 name: change_outcomes
 short_description: Reduce the result of a task to what the planner of a change needs (playbook step)
 version_added: 1.1.0
-description:
-  - This filter is internal to the playbooks C(site), C(upgrade), C(rollback) and C(verify), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: stage, host
-options:
-  _input:
-    description: The registered result.
-    type: dict
-    required: true
-  stage:
-    description: The key C(stage) of the plan.
-    type: str
-    required: true
-  host:
-    description: The host of the task. In a loop, the items are the hosts.
-    type: str
-    required: true
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Record the outcome
-  ansible.builtin.set_fact:
-    lvs_outcomes: "{{ lvs_outcomes + result | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description: One entry for each host.
-  type: list
-  elements: dict
-"""
+RETURN = ""
 
 from typing import Callable
 
@@ -47,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import outcomes
 
 
 def change_outcomes(result: outcomes.Variables, stage: str, host: str) -> object:
-    """Return the entries. Their messages quote hosts and users, so they must never be templated."""
+    """Return one entry for each host. Their messages quote hosts and users, so they must never be templated."""
     return mark_as_data(outcomes.dump_outcomes(result, stage, host))
 
 

@@ -7,48 +7,15 @@ DOCUMENTATION = r"""
 name: change_plan
 short_description: Decide the next stage of a change (playbook step)
 version_added: 1.0.0
-description:
-  - This filter is internal to the playbooks C(site), C(upgrade), C(rollback) and C(verify), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: groups, play, position
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: raw
-    required: true
-  groups:
-    description: The variable C(groups).
-    type: dict
-    required: true
-  play:
-    description: The play that asks.
-    type: str
-    choices: [prepare, order, turns, settle, judge, reverts, finish, report]
-    required: true
-  position:
-    description: The key C(position) of the play's previous plan.
-    type: int
-    default: 0
-  hosts:
-    description: The hosts that are still in the play. A stage without any of them is passed over.
-    type: list
-    elements: str
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Plan the turns of the directors
-  ansible.builtin.set_fact:
-    lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'turns') }}"
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description:
-    - The C(stage), and its C(requests) by host. There are no requests if the play has no more work.
-    - Stages that print or judge have their texts and hosts in further keys.
-  type: dict
-"""
+RETURN = ""
 
 from typing import Callable
 
@@ -63,7 +30,7 @@ def change_plan(
     position: int = 0,
     hosts: list[str] | None = None,
 ) -> object:
-    """Return the plan. Its messages quote hosts and users, so they must never be templated."""
+    """Return the result of `dump_plan`. Its messages quote hosts and users, so they must never be templated."""
     return mark_as_data(playbook_values.dump_plan(hostvars, groups, play, position, hosts))
 
 

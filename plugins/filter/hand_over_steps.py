@@ -8,48 +8,15 @@ DOCUMENTATION = r"""
 name: hand_over_steps
 short_description: Decide the steps of a planned move of VIPs (playbook step)
 version_added: 1.4.0
-description:
-  - This filter is internal to the playbooks C(upgrade) and C(maintain), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: is_check_mode, moved, probed, judged, undone
-options:
-  _input:
-    description: The C(kind) of the move, which is V(maintenance), V(departure) or V(return), and its fields.
-    type: dict
-    required: true
-  is_check_mode:
-    description: The variable C(ansible_check_mode).
-    type: bool
-    required: true
-  moved:
-    description: The results of the requests in C(moves).
-    type: list
-    elements: dict
-  probed:
-    description: The results of the hosts in C(examined).
-    type: list
-    elements: dict
-  judged:
-    description: The result of the step C(verdict).
-    type: dict
-  undone:
-    description: The results of the requests in C(undo).
-    type: list
-    elements: dict
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Show how the VIPs will be moved
-  ansible.builtin.debug:
-    msg: "{{ (lvs_hand_over | lvs.cluster.hand_over_steps(ansible_check_mode)).moves }}"
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description: The inputs C(moves), C(examined), C(verdict) and C(undo), and the outcome in C(failure) and C(warnings).
-  type: dict
-"""
+RETURN = ""
 
 from collections.abc import Mapping
 from typing import Any, Callable
@@ -60,7 +27,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 
 
 def hand_over_steps(wanted: Mapping[str, Any], is_check_mode: object, *results: Any, **named: Any) -> object:
-    """Return the steps. Their messages quote hosts and users, so they must never be templated."""
+    """Return the steps. Their messages quote hosts and users, so they must never be templated.
+
+    wanted: a `kind` of hand_over.KINDS, and its fields. The further arguments are those of hand_over.Results.
+    """
     fields = plain(wanted)
     move = hand_over.KINDS[fields.pop("kind")](**fields)
     steps = hand_over.decide_steps(move, hand_over.Results(*results, **named), is_check_mode=bool(is_check_mode))

@@ -7,28 +7,15 @@ DOCUMENTATION = r"""
 name: lock_hosts
 short_description: List the directors that a host of a play locks (playbook step)
 version_added: 1.5.0
-description:
-  - This filter is internal to the playbooks C(site), C(upgrade), C(rollback) and C(maintain), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: groups, host, play_hosts
-options:
-  _input: {description: The variable C(hostvars)., type: raw, required: true}
-  groups: {description: The variable C(groups)., type: dict, required: true}
-  host: {description: The host that asks., type: str, required: true}
-  play_hosts: {description: All hosts of the play., type: list, elements: str, required: true}
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-# Use the playbooks.
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description: The directors of the host's cluster if it is the first of them in the play, and otherwise none.
-  type: list
-  elements: str
-"""
+RETURN = ""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, Callable
@@ -40,7 +27,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import play_loc
 def lock_hosts(
     hostvars: Mapping[str, Any], groups: Mapping[str, Sequence[str]], host: str, play_hosts: Sequence[str]
 ) -> list[str]:
-    """See the documentation of the filter."""
+    """Return the directors of the host's cluster if it is the first of them in the play, and otherwise none."""
     return play_lock.list_directors(scope.read_inventory(hostvars, groups), host, play_hosts)
 
 

@@ -7,53 +7,24 @@ DOCUMENTATION = r"""
 name: peer_key_plan
 short_description: Decide where a director gets the key of the peer link (role step)
 version_added: 1.1.0
-description:
-  - This filter is internal to the role P(lvs.cluster.director#role), and may change.
-author:
-  - lvs.cluster authors (@lvs-cluster)
-positional: groups, host, batch, results
-options:
-  _input:
-    description: The variable C(hostvars).
-    type: raw
-    required: true
-  groups:
-    description: The variable C(groups).
-    type: dict
-    required: true
-  host:
-    description: The director that needs the key.
-    type: str
-    required: true
-  batch:
-    description: The variable C(ansible_play_batch).
-    type: list
-    elements: str
-    required: true
-  results:
-    description: The results of M(lvs.cluster.director_peer_key), in a loop over the directors.
-    type: list
-    elements: dict
-    default: []
+author: lvs.cluster authors (@lvs-cluster)
+extends_documentation_fragment: [lvs.cluster.internal]
 """
 
-EXAMPLES = r"""
-- name: Show the directors that share a key with this one
-  ansible.builtin.debug:
-    msg: "{{ (hostvars | lvs.cluster.peer_key_plan(groups, inventory_hostname, ansible_play_batch)).directors }}"
+EXAMPLES = """
+# Use the roles and playbooks.
 """
 
-RETURN = r"""
-_value:
-  description: The C(directors) to ask, the C(source) of the key, and a C(note) for the operator.
-  type: dict
-"""
+RETURN = ""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values
+from ansible_collections.lvs.cluster.plugins.plugin_utils import scope
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import peer_link
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change import playbook_values
 
 
 def peer_key_plan(
@@ -63,9 +34,9 @@ def peer_key_plan(
     batch: Sequence[str],
     results: Sequence[Mapping[str, Any]] = (),
 ) -> dict[str, object]:
-    """Return the plan, as the filter documents it."""
+    """Return the `directors` to ask, and a KeyPlan. results: those of director_peer_key, in a loop over them."""
     fingerprints = {str(result["item"]): result.get("fingerprint") for result in results}
-    directors = playbook_values.read_inventory(hostvars, groups).directors(host)
+    directors = scope.read_inventory(hostvars, groups).directors(host)
     return {"directors": directors, **peer_link.plan_key(fingerprints, batch, host)._asdict()}
 
 

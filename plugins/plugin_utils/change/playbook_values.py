@@ -33,13 +33,8 @@ EXAMINE, INSPECT = "examine", "inspect"
 """The plays before those that have stages."""
 
 
-def read_inventory(hostvars: HostVariables, groups: Groups) -> inventory.Inventory:
-    """Return the inventory as a filter sees it."""
-    return scope.read_inventory(hostvars, groups)
-
-
 def _read_run(hostvars: HostVariables, groups: Groups) -> Run:
-    return Run(read_inventory(hostvars, groups), getattr(hostvars, "raw_get", None))
+    return Run(scope.read_inventory(hostvars, groups), getattr(hostvars, "raw_get", None))
 
 
 def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> list[str]:
@@ -58,7 +53,10 @@ def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> lis
 def dump_plan(
     hostvars: HostVariables, groups: Groups, play: str, position: int = 0, hosts: Sequence[str] | None = None
 ) -> dict[str, Any]:
-    """Return the next stage of a play, as the filter change_plan documents it."""
+    """Return the next `stage` of a play and its `requests` by host. There are none if the play has no more work.
+
+    position: that of the play's previous plan. hosts: those still in the play; a stage without any is passed over.
+    """
     run = _read_run(hostvars, groups)
     change = run.read_change()
     plan = stages.plan_next(change, stages.Play(play), int(position), hosts)

@@ -48,7 +48,7 @@ class _Cluster(NamedTuple):
 
 
 def plan_roll(inventory: Inventory, options: Options, results: Values, configured: Values) -> dict[str, Any]:
-    """Return the plan, as the filter maintenance_plan documents it.
+    """Return a `refusal`, `notes`, and the `order` of the real servers, which is empty if directors are maintained.
 
     results: those of director_info, by director. configured: the cluster configurations, as cluster_check expects them.
     """
