@@ -37,7 +37,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_scripts,
     inventory,
     real_server_plan,
-    render,
     settings,
     source_lines,
     yaml_numbers_io,
@@ -50,10 +49,6 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAct
 gc.collect()
 
 _SPEC = {
-    "directors": {"type": "dict"},
-    "engines": {"type": "dict", "default": {}},
-    "facts": {"type": "bool", "default": False},
-    "await_facts": {"type": "bool", "default": False},
     "partial": {"type": "bool", "default": False},
     "without_facts": {"type": "list", "elements": "str", "default": []},
     "failures": {"type": "dict", "default": {}},
@@ -102,24 +97,11 @@ class ActionModule(ScopedAction):
         if args["offline"]:
             return {**result, **self._mask_secrets(known, self._check_offline(known, variables, args["dest"]))}
         is_selected = tags.select_tags(ansible_private.list_play_tags(self), variables["ansible_run_tags"], ())
-        if not is_selected and (args["await_facts"] or self.scope.is_in_collection):
+        if not is_selected and self.scope.is_in_collection:
             return {**result, "changed": False, "is_left_out": True}
-        if args["facts"] or args["await_facts"]:
-            facts_of = facts.list_lacking_hosts(facts.find_use(self.scope, known))
-            if facts_of or args["facts"]:
-                return {**result, "changed": False, "facts_of": facts_of}
-        if args["directors"] is None:
-            reasons = {host: args["failures"].get(host, "no reason is known") for host in args["without_facts"]}
-            checked = self._check_inventory(known, variables, reasons, is_partial=args["partial"])
-            return {**result, **self._mask_secrets(known, checked)}
-        rendered = {
-            host: render.render_description(inventory.plain(config), "director_config")
-            for host, config in args["directors"].items()
-        }
-        out = check.check(rendered, args["engines"])
-        configs = self._task.args["directors"]  # validation can drop the positions of the values
-        out.cluster_warnings.extend(yaml_numbers_io.find_changed_numbers([("directors", configs)]))
-        return {**result, **_summarize(out, known), "directors": {}, "real_servers": {}, "expected": {}}
+        reasons = {host: args["failures"].get(host, "no reason is known") for host in args["without_facts"]}
+        checked = self._check_inventory(known, variables, reasons, is_partial=args["partial"])
+        return {**result, **self._mask_secrets(known, checked)}
 
     def _mask_secrets(self, known: inventory.Inventory, checked: dict[str, Any]) -> dict[str, object]:
         """Mask the values of variables such as vault_db_password, which a template may have put under any key."""
@@ -341,7 +323,6 @@ def _summarize(out: check.Outcome, known: inventory.Inventory) -> dict[str, obje
         "warnings": warnings,
         "masters": director_needs.masters(out.documents),
         "clusters": known.clusters(),
-        "local_nodes": check.local_nodes(out.documents, known),
     }
 
 

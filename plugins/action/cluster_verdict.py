@@ -161,7 +161,6 @@ def _record_baseline(surveys: list[Survey], warned: list[str]) -> dict[str, obje
 
 def _judge_change(surveys: list[Survey], args: dict[str, Any], scope: Scope) -> dict[str, object]:
     rejections: dict[str, str] = {}
-    to_revert: list[str] = []
     for survey in surveys:
         after = verdict.judge_cluster(survey, after_change=True)
         found = []
@@ -177,9 +176,7 @@ def _judge_change(surveys: list[Survey], args: dict[str, Any], scope: Scope) -> 
                 accepted = []
             is_protected = boolean(scope.read(found[0].directors[0]).get(PROTECT, survey.is_short), strict=False)  # type: ignore[no-untyped-call]
             rejections.update(regressions.format_rejections(found, accepted, is_protected=is_protected))
-        if rejections.keys() & survey.directors.keys():
-            to_revert += survey.directors
-    return {"rejections": rejections, "to_revert": to_revert}
+    return {"rejections": rejections}
 
 
 def _plan_handover(surveys: list[Survey], host: str, engines: dict[str, str]) -> dict[str, object]:

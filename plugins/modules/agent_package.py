@@ -66,23 +66,22 @@ def install(module: AnsibleModule) -> None:
     if systemd:
         for warning in install_io.alias_warnings():
             module.warn(warning)
-    results = {"version": digest, "previous": previous or "", "upgraded": previous not in (None, digest)}
     if previous != digest:
         diffs.insert(0, {"before": f"lvs-agent {previous}\n" if previous else "", "after": f"lvs-agent {digest}\n"})
     if module.check_mode or not diffs:
-        module.exit_json(changed=bool(diffs), diff=diffs, **results)
+        module.exit_json(changed=bool(diffs), diff=diffs, version=digest)
     if previous != digest:
         if not archive:
-            module.exit_json(changed=False, wants_archive=True, **results)
+            module.exit_json(changed=False, wants_archive=True, version=digest)
         unpack_io.unpack(archive, digest)
         install_io.switch(digest)
-        install_io.prune(digest, previous)
+        install_io.prune(digest, [previous])
     for path, text in files.items():
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, text, 0o755 if path in layout.PROGRAMS else 0o644)
     if any(diff.get("after_header") in (layout.UNIT, layout.PROGRAM_DROP_IN) for diff in diffs):
         reload_units(module)
-    module.exit_json(changed=True, diff=diffs, **results)
+    module.exit_json(changed=True, diff=diffs, version=digest)
 
 
 def unpack(module: AnsibleModule) -> None:

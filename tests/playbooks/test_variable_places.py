@@ -140,7 +140,7 @@ def test_a_block_under_the_wrong_variable_is_refused_before_ansible_prints_it(tm
 
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_a_template_of_the_inventory_may_be_undefined_on_a_host_that_does_not_need_it(tmp_path, oldest):
-    play = {"hosts": "d1", "tasks": [{"lvs.cluster.cluster_check": {"await_facts": True}}]}
+    play = {"hosts": "d1", "tasks": [{"lvs.cluster.cluster_check": {}}]}
     server = {"weight": "{{ {'r1': 4}[inventory_hostname] }}"}
     assert run(tmp_path, [play], oldest=oldest, vault_pass="sesame12", lvs_real_server=server)[0] == 0
 

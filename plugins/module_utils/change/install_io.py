@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Callable
@@ -172,12 +171,8 @@ def _write_own_files(revision: Revision, paths: Sequence[str], *, reload: bool) 
 
 def prune_programs(history: Sequence[Revision]) -> None:
     """Remove the versions of the agent that no revision needs."""
-    current, needed = package.read_installed_digest(), {revision.program for revision in history}
-    if not current:
-        return
-    for name in layout.list_outdated(os.listdir(layout.TOP), current, None):
-        if name not in needed:
-            shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
+    if current := package.read_installed_digest():
+        package.prune(current, {revision.program for revision in history})
 
 
 def make_file(data: bytes, mode: int = file_io.MODE) -> File:

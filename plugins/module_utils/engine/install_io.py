@@ -11,6 +11,7 @@ import os
 import shutil
 import subprocess
 import sys
+from collections.abc import Container
 from typing import NamedTuple
 
 from . import alias, layout
@@ -151,12 +152,11 @@ def link_current(top: str, digest: str) -> None:
     os.replace(temporary, f"{top}/current")
 
 
-def prune(current: str, previous: str | None) -> list[str]:
-    """Remove all versions except these two. Returns the names of the removed ones."""
-    gone = layout.list_outdated(os.listdir(layout.TOP), current, previous)
-    for name in gone:
-        shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
-    return gone
+def prune(current: str, needed: Container[str | None]) -> None:
+    """Remove all versions but the current one and those that are needed."""
+    for name in layout.list_outdated(os.listdir(layout.TOP), current, None):
+        if name not in needed:
+            shutil.rmtree(f"{layout.TOP}/{name}", ignore_errors=True)
 
 
 def remove() -> None:

@@ -255,15 +255,6 @@ def document(directors: Sequence[str], inventory: Inventory) -> model.Document:
     )
 
 
-def local_nodes(documents: Mapping[str, model.Document], inventory: Inventory) -> list[str]:
-    """The directors that are real servers of their own cluster."""
-    return [
-        host
-        for host, document in documents.items()
-        if set(inventory.addresses(host)) & real_server_plan.addresses_of(document)
-    ]
-
-
 def _local_nodes(
     directors: Sequence[str], documents: Mapping[str, model.Document], inventory: Inventory
 ) -> Iterator[str]:
@@ -271,10 +262,12 @@ def _local_nodes(
     master has sent to it."""
     if len(directors) < 2:
         return
-    for host in local_nodes(documents, inventory):
-        document = real_server_plan.without_dns_pools(documents[host])
+    for host, whole in documents.items():
+        if real_server_plan.addresses_of(whole).isdisjoint(inventory.addresses(host)):
+            continue
+        document = real_server_plan.without_dns_pools(whole)
         if all(server.snat for server, _own in real_server_plan.uses_of(document, inventory.addresses(host))):
             continue  # the master sends to its own address, where no virtual service is
         methods = {one["lvs_method"] for one in real_server_plan.services(document, inventory.addresses(host))}
-        for finding in file_rules.check_local_node(documents[host], methods, is_automatic=False):
+        for finding in file_rules.check_local_node(whole, methods, is_automatic=False):
             yield finding.on(host).render()
