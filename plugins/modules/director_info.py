@@ -154,12 +154,7 @@ def main() -> None:
     except OSError:
         document = None
     own = snapshot_io.own_addresses()
-    virtual = [
-        item.address
-        for instance in (document.vrrp_instances if document else ())
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
-    ]
-    holds = [address for address in dict.fromkeys(virtual) if address in own]
+    holds = [address for address in document.list_vips() if address in own] if document else []
     change = state_io.read_state()
     stored = {}
     try:

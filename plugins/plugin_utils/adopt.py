@@ -83,12 +83,7 @@ def adopt(views: Mapping[str, View], variables: Callable[[str], Mapping[str, Any
     # The director that holds the addresses now comes first, so that it stays master.
     floating = {address for host in views for address in _virtual(views[host])}
     cluster = _from_keepalived(views, directors, findings) or _from_other_tools(views, directors, findings)
-    floating |= cluster.services | {
-        one.address
-        for document in cluster.documents.values()
-        for router in document.vrrp_instances
-        for one in (*router.virtual_ipaddress, *router.virtual_ipaddress_excluded)
-    }
+    floating |= cluster.services | {vip for document in cluster.documents.values() for vip in document.list_vips()}
     directors.sort(
         key=lambda host: not floating & {address for _link, address, _length in _host_addresses(views[host])}
     )

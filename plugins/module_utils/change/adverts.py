@@ -27,7 +27,7 @@ def list_routers(document: model.Document | None) -> tuple[Router, ...]:
     return tuple(
         Router(
             instance.name,
-            tuple(item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)),
+            tuple(item.address for item in instance.all_addresses),
             salt_secrets({word: digest_value(value) for word, value in _read_values(document, instance).items()}),
         )
         for instance in document.vrrp_instances

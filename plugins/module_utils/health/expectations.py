@@ -50,7 +50,7 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
     interface = instance.interface or ""
     addresses: list[Address] = [
         {"address": _normalise(item.address), "prefixlen": item.prefixlen, "interface": item.dev or interface}
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+        for item in instance.all_addresses
     ]
     router: Router = {
         "name": instance.name,
@@ -202,7 +202,7 @@ def _list_interfaces(document: model.Document) -> dict[str, str]:
     for instance in document.vrrp_instances:
         place = f"of vrrp_instance {instance.name}"
         named.update({track.name: f"track_interface {place}" for track in instance.track_interface})
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+        for item in instance.all_addresses:
             named[item.dev or ""] = f"dev of {item.address}"
         named[instance.vrf or ""] = f"vrf {place}"
         named[instance.interface or ""] = f"interface {place}"
@@ -222,9 +222,8 @@ def _list_interfaces(document: model.Document) -> dict[str, str]:
 def _list_sources(document: model.Document) -> dict[str, str]:
     """The source addresses that must exist, without those that the engine sets or waits for."""
     named: dict[str | None, str] = {}
-    own = [item.address for item in document.static_ipaddress]
+    own = [*(item.address for item in document.static_ipaddress), *document.list_vips()]
     for instance in document.vrrp_instances:
-        own += [item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)]
         if not (instance.track_src_ip or instance.use_ipvlan or instance.use_vmac):
             named[instance.mcast_src_ip] = f"mcast_src_ip of vrrp_instance {instance.name}"
             named[instance.unicast_src_ip] = f"unicast_src_ip of vrrp_instance {instance.name}"

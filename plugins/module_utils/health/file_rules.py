@@ -25,19 +25,13 @@ def check_file(document: model.Document) -> list[Finding]:
     return [*_check_holders(document), *check_accept_mode(document)]
 
 
-def _list_vips(instance: model.VrrpInstance) -> list[str]:
-    return [
-        normalise_address(item.address) for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
-    ]
-
-
 def _list_served(document: model.Document) -> list[str]:
     addresses = (server.find_address() for server in document.virtual_servers)
     return list(dict.fromkeys(normalise_address(address) for address in addresses if address))
 
 
 def _check_holders(document: model.Document) -> Iterator[Finding]:
-    held = {vip for instance in document.vrrp_instances for vip in _list_vips(instance)}
+    held = set(map(normalise_address, document.list_vips()))
     if not held:
         return
     cause = (
@@ -59,7 +53,7 @@ def check_accept_mode(document: model.Document) -> Iterator[Finding]:
     served = {normalise_address(service.address) for service in services if service.address}
     is_ipvs_first = (effective.global_defs(document).nftables_priority or 0) > _IPVS_PRIORITY
     for instance in dropping:
-        vips = _list_vips(instance)
+        vips = [normalise_address(item.address) for item in instance.all_addresses]
         lost = [vip for vip in vips if vip in served]
         if not vips or (lost and is_ipvs_first):
             continue
@@ -74,7 +68,7 @@ def check_accept_mode(document: model.Document) -> Iterator[Finding]:
 
 def list_local_methods(document: model.Document, own: Collection[str]) -> set[str]:
     """Return the methods by which another director with this file sends clients to this host. own: its addresses."""
-    held = {vip for instance in document.vrrp_instances for vip in _list_vips(instance)}
+    held = set(map(normalise_address, document.list_vips()))
     reachable = {address for address in own if address not in held and not ip_address(address).is_loopback}
     methods: set[str] = set()
     for server in document.virtual_servers:

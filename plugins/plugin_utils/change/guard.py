@@ -44,7 +44,7 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     for instance in new.vrrp_instances:
         if instance.interface:
             routers.append(RouterKey(instance.interface, effective.family(instance), instance.virtual_router_id or 0))
-    addresses = _list_vips(new)
+    addresses = new.list_vips()
     plan = bridge.checks.plan(new)
     has_dns_pool = any(server.dns_pool for server in new.virtual_servers)
     probes, direct = _list_tcp_services(_plan_with_samples(new) if has_dns_pool else plan)
@@ -65,16 +65,9 @@ def build_expected_state(new: model.Document, engine: str) -> ExpectedState:
     return _add_servers(expected, plan)
 
 
-def _list_vips(document: model.Document) -> list[str]:
-    vips = []
-    for instance in document.vrrp_instances:
-        vips += [item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)]
-    return list(dict.fromkeys(vips))
-
-
 def list_addresses_without_router(document: model.Document) -> list[str]:
     """Return the addresses of services that are no VIP: set up by other means, or removed by mistake."""
-    vips = set(_list_vips(document))
+    vips = set(document.list_vips())
     addresses = dict.fromkeys(server.find_address() for server in document.virtual_servers)
     return [address for address in addresses if address and address not in vips]
 
@@ -128,7 +121,7 @@ def add_replacements(expected: ExpectedState, previous: ExpectedState, new: mode
 
     It cannot judge a service whose servers start as down, nor one on another VIP, which the master may not have yet.
     """
-    vips = set(_list_vips(new))
+    vips = set(new.list_vips())
     starts_down = {server.find_address() for server in new.virtual_servers if may_start_down(server)}
     removed = [key for key in previous.servers if key.address and key not in expected.servers]
     replaces = {}

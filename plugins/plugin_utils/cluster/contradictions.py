@@ -42,7 +42,7 @@ def _check_addresses(documents: Mapping[str, model.Document], known: Inventory) 
     users = {}
     for instance in instances:
         if instance.name not in owned:
-            for item in endpoints.router_addresses([instance]):
+            for item in instance.all_addresses:
                 users[normalise_address(item.address)] = f"a VIP of {instance.name}"
     for host in dict.fromkeys([*documents, *known.groups.get(known.real_servers_group, ())]):
         for address in dict.fromkeys(known.addresses(host)):

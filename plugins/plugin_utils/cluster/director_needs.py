@@ -110,7 +110,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
         "modules": kernel.modules,
         "sysctls": kernel.sysctls,
         "firewall": firewall_needs.of_host(document, host, inventory),
-        "addresses": virtual_addresses(document),
+        "addresses": document.list_vips(),
         "announce": None if bird is None else digest(bird.encode()),
         "peer_key": effective.global_defs(document).peer_key == peer_link.MANAGED_KEY,
     }
@@ -171,12 +171,6 @@ def _choose_connection_sysctls(document: model.Document, engine: str, udp_marks:
     if engine != "keepalived" and effective.global_defs(document).sticky_drain:
         sysctls[QUIESCENT_SYSCTL] = "0"
     return sysctls
-
-
-def virtual_addresses(document: model.Document) -> list[str]:
-    """The addresses of all virtual routers."""
-    each = ((*one.virtual_ipaddress, *one.virtual_ipaddress_excluded) for one in document.vrrp_instances)
-    return list(dict.fromkeys(item.address for items in each for item in items))
 
 
 def masters(documents: Mapping[str, model.Document]) -> list[str]:

@@ -130,7 +130,7 @@ def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> 
 
 def router_addresses(instances: Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:
     """The addresses of these virtual routers."""
-    return [item for one in instances for item in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
+    return [item for one in instances for item in one.all_addresses]
 
 
 def family_of(address: str) -> int:
@@ -152,7 +152,7 @@ def _gateway_candidates(
     names = {
         instance.name
         for instance in document.vrrp_instances
-        if any(item.address == server.find_address() for item in router_addresses([instance]))
+        if any(item.address == server.find_address() for item in instance.all_addresses)
     }
     for group in document.vrrp_sync_groups:
         if names & set(group.group or ()):

@@ -91,7 +91,7 @@ def _vrrp(document: model.Document) -> dict[str, object]:
             routers.append(router)
         for (below, family), name in own.by_place:
             devices.append({"name": name, "interface": below, "family": family or effective.family(instance)})
-        interfaces |= {item.dev or instance.interface for item in endpoints.router_addresses([instance])}
+        interfaces |= {item.dev or instance.interface for item in instance.all_addresses}
     return {"routers": routers, "devices": devices, "interfaces": sorted(filter(None, interfaces))}
 
 

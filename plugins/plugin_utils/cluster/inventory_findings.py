@@ -96,7 +96,7 @@ def _outside(document: model.Document, inventory: Inventory) -> Iterator[Finding
     networks = [
         ipaddress.ip_network(f"{item.address}/{item.prefixlen}", strict=False)
         for instance in document.vrrp_instances
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+        for item in instance.all_addresses
         if item.prefixlen is not None and item.prefixlen < (128 if ":" in item.address else 32)
     ]
     for host in _servers(document, inventory):

@@ -62,6 +62,6 @@ def _interfaces(document: model.Document, addresses: Collection[str]) -> set[str
     """The interfaces of the virtual routers that have these addresses. Empty if no router has one of the addresses."""
     interfaces: dict[str, str] = {}
     for instance in document.vrrp_instances:
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+        for item in instance.all_addresses:
             interfaces[item.address] = getattr(item, "dev", None) or instance.interface or ""
     return {interfaces[one] for one in addresses} if all(one in interfaces for one in addresses) else set()

@@ -206,9 +206,8 @@ def check_gateways(cluster: Cluster) -> None:
 
 def _holder(director: Director, address: str | None) -> VrrpInstance | None:
     for instance in director.document.vrrp_instances:
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
-            if address is not None and item.address == address:
-                return instance
+        if any(item.address == address for item in instance.all_addresses):
+            return instance
     return None
 
 
@@ -221,7 +220,7 @@ def _gateway(director: Director, holder: VrrpInstance, services: set[str | None]
     for instance in director.document.vrrp_instances:
         if instance.name not in together:
             continue
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+        for item in instance.all_addresses:
             if item.address not in services and _reaches(item.address, item.prefixlen, real):
                 return True
     return False

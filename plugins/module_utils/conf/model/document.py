@@ -105,3 +105,7 @@ class Document(Declared):
     virtual_servers: tuple[VirtualServer, ...] = key(
         Blocks(VirtualServer), "load-balanced services", word="virtual_server", many=True
     )
+
+    def list_vips(self) -> list[str]:
+        """Return each address of the virtual routers once, as it is written."""
+        return list(dict.fromkeys(item.address for one in self.vrrp_instances for item in one.all_addresses))

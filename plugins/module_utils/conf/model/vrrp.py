@@ -264,3 +264,8 @@ class VrrpInstance(Declared):
     auth_hmac: AuthHmac | None = key(
         Block(AuthHmac), "signature of every advert", since="2.4.0", guard=True, joint=True
     )
+
+    @property
+    def all_addresses(self) -> tuple[VirtualAddress, ...]:
+        """The VIPs of the adverts, then the excluded ones."""
+        return (*self.virtual_ipaddress, *self.virtual_ipaddress_excluded)

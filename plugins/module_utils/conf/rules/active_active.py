@@ -38,7 +38,7 @@ def shared_addresses_can_be_served(context: RuleContext) -> None:
 
 
 def _obstacle(instance: model.VrrpInstance) -> str:
-    every = (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+    every = instance.all_addresses
     reasons = (
         ("an IPv6 address", any(":" in item.address for item in every)),
         ("an address on another interface", any(item.dev not in (None, instance.interface) for item in every)),
@@ -60,7 +60,7 @@ def shared_addresses_have_no_nat(context: RuleContext) -> None:
         item.address
         for instance in document.vrrp_instances
         if instance.active_active
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+        for item in instance.all_addresses
     }
     if not shared:
         return

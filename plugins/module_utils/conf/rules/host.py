@@ -92,11 +92,7 @@ def sources_exist(context: RuleContext) -> None:
     if has_address is None:
         return
     document = context.document
-    virtual = {
-        item.address
-        for instance in document.vrrp_instances
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
-    }
+    virtual = set(document.list_vips())
     checks = (check for server in document.virtual_servers for real in server.server_blocks for check in real.checks)
     words: list[tuple[Declared, str]] = [(instance, "unicast_src_ip") for instance in document.vrrp_instances]
     words += [(instance, "mcast_src_ip") for instance in document.vrrp_instances]

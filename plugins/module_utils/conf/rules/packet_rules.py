@@ -110,7 +110,7 @@ def _find_source_obstacle(context: RuleContext, server: model.VirtualServer) -> 
     holders = {
         normalise_address(item.address): instance.name
         for instance in document.vrrp_instances
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)
+        for item in instance.all_addresses
     }
     if source not in holders:
         return "no vrrp_instance has it"

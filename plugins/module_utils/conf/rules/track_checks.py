@@ -120,7 +120,7 @@ def checks_do_not_need_the_address(context: RuleContext) -> None:
     """A check of an instance's own virtual address tests whichever host has it, and fails everywhere if none has."""
     blocks = {block.name: block for block in context.document.vrrp_track_checks}
     for instance in context.document.vrrp_instances:
-        own = {line.address for line in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded)}
+        own = {line.address for line in instance.all_addresses}
         for line in instance.track_check:
             if line.name not in blocks:
                 continue

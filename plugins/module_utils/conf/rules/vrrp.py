@@ -206,8 +206,7 @@ def addresses_fit(context: RuleContext) -> None:
     document = context.document
     for instance in document.vrrp_instances:
         _families(context, instance)
-        every = [*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded]
-        every = [item for item in every if not _unusable(item)]
+        every = [item for item in instance.all_addresses if not _unusable(item)]
         has_invalid_list = not all(
             context.lacks(instance, word) for word in ("virtual_ipaddress", "virtual_ipaddress_excluded")
         )
