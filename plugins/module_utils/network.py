@@ -8,7 +8,7 @@ from __future__ import annotations
 import functools
 import struct
 from collections.abc import Iterable, Sequence
-from ipaddress import ip_address
+from ipaddress import ip_address, ip_network
 
 VRRP_PROTOCOL = 112  # RFC 9568 5.1.1.4
 VRRP_GROUP4, VRRP_GROUP6 = "224.0.0.18", "ff02::12"  # RFC 9568 5.1.1.2, 5.1.2.2
@@ -81,3 +81,22 @@ def normalise_address(address: str) -> str:
         return str(ip_address(address))
     except ValueError:
         return address
+
+
+def is_address(text: object) -> bool:
+    """Return whether a value is an IP address."""
+    try:
+        ip_address(str(text))
+    except ValueError:
+        return False
+    return True
+
+
+def family_of(address: str) -> int:
+    """The IP version of an address or network."""
+    return 6 if ":" in address else 4
+
+
+def is_within(address: str, networks: Iterable[str]) -> bool:
+    """Whether one of these networks or addresses contains the address. Raises ValueError."""
+    return any(ip_address(address) in ip_network(one, strict=False) for one in networks)

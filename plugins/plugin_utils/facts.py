@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from ansible import constants
 from ansible.errors import AnsibleError
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils import project
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, found_addresses, inventory, networks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fact_use import FactUse
@@ -105,7 +106,7 @@ def warn_of_assumed_facts(hosts: Collection[str]) -> list[str]:
 
 def _make_facts(host: str, addresses: Sequence[str], stated: Interfaces) -> dict[str, object]:
     """The default interface is the one with the inventory's address."""
-    own = [ipaddress.ip_address(address) for address in addresses if inventory.is_address(address)]
+    own = [ipaddress.ip_address(address) for address in addresses if is_address(address)]
     interfaces = {name: list(texts) for name, texts in stated.items()}
     placed = {ipaddress.ip_interface(text).ip for texts in stated.values() for text in texts}
     for address in own:

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ..network import is_within
 from ..service_key import ServerKey
-from .server_checks import is_within
 
 if TYPE_CHECKING:
     from ..status_types import Service as ReportedService

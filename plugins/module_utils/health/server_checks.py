@@ -9,11 +9,11 @@ its checks and refuse every client.
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..host import tunnels
+from ..network import family_of, is_within
 from ..problems.finding import make_finding
 from . import ruleset
 from .admission import suggest_opening
@@ -42,11 +42,6 @@ def is_hidden(link: Link) -> bool:
     return link["kind"] in ("loopback", *TUNNELS)
 
 
-def is_within(address: str, networks: list[str]) -> bool:
-    """Whether one of these networks or addresses contains the address."""
-    return any(ipaddress.ip_address(address) in ipaddress.ip_network(one, strict=False) for one in networks)
-
-
 def is_neighbour(address: str, links: Mapping[str, Link]) -> bool:
     """Whether an address is in a network of one of these interfaces."""
     return any(is_within(address, link["addresses"]) for link in links.values())
@@ -73,7 +68,8 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     if not address:
         return []
     ingress = "" if server["method"] == "TUN" or own[server["address"]] == "lo" else own[server["address"]]
-    if _may_translate(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)):
+    packet = ruleset.Packet(family_of(address), protocol, address, port)
+    if _may_translate(host, packet._replace(iif=ingress)):
         return []
     findings = []
     has_address = address in own or is_within(address, host.local)
@@ -82,7 +78,7 @@ def check_server(host: Host, service: Service, server: Server, *, has_other_rout
     elif server["method"] == "TUN":
         findings += [*_check_tunnel(host, service), *_check_outer(host, service, server)]
     if has_address and (server["method"] == "TUN" or has_other_route):
-        findings += _check_path_filter(host, ruleset.Packet(6 if ":" in address else 4, protocol, address, port))
+        findings += _check_path_filter(host, packet)
     port_ranges = [(port, port)] if port else service["ports"]
     for first, last in port_ranges:
         # A checked port may be served without a socket, and the ports of a range are opened on demand.
@@ -111,7 +107,7 @@ def _check_reply_source(host: Host, address: str, port: int) -> Iterator[Finding
 
 def check_port(host: Host, address: str, protocol: str, port: int, ingress: str) -> Iterator[Finding]:
     """Findings if a client's first packet does not reach a socket."""
-    packet = ruleset.Packet(6 if ":" in address else 4, protocol, address, port, iif=ingress)
+    packet = ruleset.Packet(family_of(address), protocol, address, port, iif=ingress)
     table = ruleset.find_dropping_table(host.firewall or (), "input", packet)
     if table:
         yield Finding(
@@ -144,7 +140,7 @@ def _check_tunnel(host: Host, service: Service) -> Iterator[Finding]:
 
 def _check_outer(host: Host, service: Service, server: Server) -> Iterator[Finding]:
     """A finding if the firewall drops the packets of the tunnel before they are unwrapped."""
-    family = 6 if ":" in server["address"] else 4
+    family = family_of(server["address"])
     tunnel = tunnels.Tunnel(service["family"], family, type=server["tunnel_type"], port=server["tunnel_port"])
     protocol, port = tunnels.outer_protocol(tunnel)
     packet = ruleset.Packet(family, protocol, server["address"], int(port or 0))

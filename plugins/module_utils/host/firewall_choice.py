@@ -9,9 +9,10 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..network import family_of
 from . import container_io, director, firewall, firewall_host, forwarded, linux_io, nft_rules, selinux, service_rules
 from .ipvs_table_io import read_table_text
-from .openings import Opening, family_of
+from .openings import Opening
 
 if TYPE_CHECKING:
     from .settings import Desired

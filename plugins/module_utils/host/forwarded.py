@@ -18,10 +18,11 @@ import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
+from ..network import family_of
 from ..paths import FIREWALL_SYSCTL_FILE
 from ..service_key import ServiceKey
 from . import ipvs_table, nft_rules, watcher
-from .openings import Opening, family_of, nft_match, ufw_address
+from .openings import Opening, nft_match, ufw_address
 from .settings import Desired, Kind, Setting
 
 TABLE = "lvs_untracked"

@@ -32,11 +32,6 @@ class Opening(NamedTuple):
     only_there: bool = False
 
 
-def family_of(address: str) -> int:
-    """The IP version of an address or network."""
-    return 6 if ":" in address else 4
-
-
 def firewalld(openings: Iterable[Opening], zones: Mapping[str, str]) -> Desired:
     """Rich rules. zones: the zone of each interface. The default zone is used for the others."""
     desired: dict[Setting, str] = {}

@@ -15,9 +15,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..network import family_of
 from ..quoting import quote_value
 from . import firewall_host, firewalls, linux_io, nft_rules, real_server, refusals, tunnels
-from .openings import Opening, family_of
+from .openings import Opening
 from .settings import Desired, Kind, Setting
 
 _DEFAULT_MTU = 1500

@@ -15,8 +15,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..network import family_of
 from . import nft_rules
-from .openings import family_of
 
 PORTS_TABLE, SNAT_TABLE = "lvs_ports", "lvs_snat"
 _HEADERS = {4: "ip", 6: "ip6"}

@@ -9,10 +9,10 @@ names what was seen (a frame, an address or a count), the host, and how to fix i
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from ..network import family_of
 from ..problems.finding import Finding, make_finding
 from . import rules
 from .frames import SHARED_MAC
@@ -269,12 +269,12 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
     senders = speakers(views)
     # After a takeover, two directors have sent adverts. The one with more adverts counts as the master.
     own_routers = {
-        (row["vrid"], _family(row["source"])): row
+        (row["vrid"], family_of(row["source"])): row
         for row in sorted(senders, key=lambda row: int(row["count"]))
         if cluster.roles.get(row["host"]) == DIRECTOR
     }
     for row in senders:
-        own_router = own_routers.get((row["vrid"], _family(row["source"])))
+        own_router = own_routers.get((row["vrid"], family_of(row["source"])))
         if own_router is None or row is own_router:
             continue
         if cluster.roles.get(row["host"]) != DIRECTOR:
@@ -287,10 +287,6 @@ def clashes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:
             remedy = "make virtual_ipaddress the same in both files, or virtual_router_id different"
             findings.append(make_finding("vrid-clash", "", message, remedy, host=row["host"]))
     return findings
-
-
-def _family(source: str) -> int:
-    return ipaddress.ip_address(source).version
 
 
 def routes(cluster: Cluster, views: Mapping[str, View]) -> list[Finding]:

@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import WARNING, InvalidValue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of, is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
@@ -58,21 +59,14 @@ def read(settings: object, path: str) -> tuple[Announce | None, list[Finding]]:
 
 def warn_of_unannounced(settings: Announce, services: Iterable[object], path: str) -> list[Finding]:
     """A warning if virtual servers have an address of a family that no router has. path: the place of `announce`."""
-    families = {_family(router.address) for router in settings.routers}
+    families = {family_of(router.address) for router in settings.routers}
     for service in services:
         address = habits.split_endpoint(str(service.get("address")))[0] if isinstance(service, dict) else ""
-        if (family := _family(address)) and family not in families:
+        if is_address(address) and (family := family_of(address)) not in families:
             message = f"there is no IPv{family} router, so {address} is not announced"
             help_text = f"add the IPv{family} address of a router: a session carries only addresses of its own family"
             return [Finding(WARNING, "announced-family", message, help_text, path=f"{path}.routers")]
     return []
-
-
-def _family(address: str) -> int | None:
-    try:
-        return ipaddress.ip_address(address).version
-    except ValueError:
-        return None
 
 
 def _value(rule: object, help_text: str) -> schema.Validator:
@@ -89,7 +83,7 @@ def _explain_address(item: object) -> InvalidValue:
     if "%" in str(item):
         return _refusal(item, "an address of the router that is not link-local, without % and an interface")
     bare = habits.split_endpoint(str(item).partition("/")[0])[0]
-    if _family(bare):
+    if is_address(bare):
         return _refusal(item, f"write {bare}, without prefix length, port or brackets")
     return _refusal(item, _ADDRESS_HELP)
 

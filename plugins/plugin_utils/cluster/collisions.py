@@ -10,6 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address, is_within
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.networks import assume_network
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -18,7 +20,6 @@ CODE = "clusters-collide"
 _REMEDY = (
     f"give each its own VIPs and virtual_router_id. If their networks are separate, add {CODE} to lvs_ignore_findings"
 )
-_USUAL_PREFIX = {4: 24, 6: 64}
 
 
 class Member(NamedTuple):
@@ -61,15 +62,7 @@ def _are_neighbours(instance: model.VrrpInstance, first: Member, second: Member)
     for item in instance.virtual_ipaddress:
         address = ipaddress.ip_address(item.address)
         is_host_route = item.prefixlen in (None, address.max_prefixlen)
-        prefix = _USUAL_PREFIX[address.version] if is_host_route else item.prefixlen
-        network = ipaddress.ip_network(f"{address}/{prefix}", strict=False)
-        if all(any(_is_within(own, network) for own in member.addresses) for member in (first, second)):
+        network = str(assume_network(address)) if is_host_route else f"{address}/{item.prefixlen}"
+        if all(any(is_within(own, [network]) for own in filter(is_address, one.addresses)) for one in (first, second)):
             return True
     return False
-
-
-def _is_within(address: str, network: ipaddress.IPv4Network | ipaddress.IPv6Network) -> bool:
-    try:
-        return ipaddress.ip_address(address) in network
-    except ValueError:
-        return False

@@ -16,9 +16,12 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.global_defs import scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
-from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.network import (
+    family_of,
+    is_address,
+    normalise_address,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_scripts, endpoints
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -67,7 +70,7 @@ def _check_network(host: str, documents: Mapping[str, model.Document], known: In
         for director in documents:
             if any(ipaddress.ip_address(one) in network for one in filter(is_address, known.addresses(director))):
                 inside.append(director)
-        own = [one for one in known.addresses(host) if is_address(one) and endpoints.family_of(one) == network.version]
+        own = [one for one in known.addresses(host) if is_address(one) and family_of(one) == network.version]
         if own and inside and host not in inside and network.num_addresses > 1:
             message = (
                 f"its address {own[0]} is not in {network}, the network of {inside[0]} and the VIP: multicast adverts"

@@ -47,12 +47,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
     find_lists,
     give_checks_to_pool,
     inherit_checks,
-    is_address,
     place,
     summarize_groups,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import unknown_key
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     announce,

@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps impor
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     agent_only,
@@ -200,9 +201,7 @@ def methods(virtual_server: model.VirtualServer) -> set[str]:
 
 def _forwarding(document: model.Document, virtual_server: model.VirtualServer) -> dict[str, str]:
     """The sysctls that enable IP forwarding for the address families of this service."""
-    families = {
-        endpoints.family_of(one.address) for one in endpoints.list_stated_endpoints(document, virtual_server, ())
-    }
+    families = {family_of(one.address) for one in endpoints.list_stated_endpoints(document, virtual_server, ())}
     families |= {family for _mark, family in endpoints.marks_of(document, virtual_server)}
     names = {4: "net.ipv4.ip_forward", 6: "net.ipv6.conf.all.forwarding"}
     return {names[family]: "1" for family in sorted(families)}

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, own_check
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.services import list_services
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.fwmarks import Mark
@@ -131,11 +132,6 @@ def check_protocol(server: model.VirtualServer, check: model.ConnectOptions) -> 
 def router_addresses(instances: Iterable[model.VrrpInstance]) -> list[model.VirtualAddress]:
     """The addresses of these virtual routers."""
     return [item for one in instances for item in one.all_addresses]
-
-
-def family_of(address: str) -> int:
-    """The IP version of an address."""
-    return 6 if ":" in address else 4
 
 
 def _served(document: model.Document, marks: Sequence[Mark]) -> set[str]:

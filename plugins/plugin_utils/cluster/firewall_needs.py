@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     BFD_PORT,
     PEER_PORT,
     SYNC_PORT,
+    family_of,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, endpoints
@@ -109,7 +110,7 @@ def _between_directors(document: model.Document) -> dict[str, object]:
     daemon, linked = effective.sync_daemon(document), effective.global_defs(document).peers
     needs: dict[str, object] = {"sync": None}
     if daemon:
-        family = endpoints.family_of(daemon.group or "")
+        family = family_of(daemon.group or "")
         needs["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
     if linked:
         needs["link"] = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
@@ -207,7 +208,7 @@ def _select(chosen: Sequence[Endpoint]) -> list[Selection]:
         ports.setdefault((one.address, one.protocol, bool(one.port)), {})[one.port] = None
     addresses: dict[tuple[int, str, tuple[str, ...]], list[str]] = {}
     for (address, protocol, _has_port), each in ports.items():
-        addresses.setdefault((endpoints.family_of(address), protocol, tuple(filter(None, each))), []).append(address)
+        addresses.setdefault((family_of(address), protocol, tuple(filter(None, each))), []).append(address)
     return [Selection(family, each, protocol, list(own)) for (family, protocol, own), each in addresses.items()]
 
 

@@ -15,8 +15,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import networks
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks, list_named_hosts
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import is_on
 

@@ -13,12 +13,12 @@ replaces the group `real_servers` in the same way.
 from __future__ import annotations
 
 import functools
-import ipaddress
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import fwmarks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys
@@ -249,12 +249,3 @@ def _list_template_errors() -> tuple[type[Exception], ...]:
     from jinja2 import UndefinedError  # noqa: PLC0415
 
     return AnsibleError, UndefinedError
-
-
-def is_address(text: object) -> bool:
-    """Return whether a value is an IP address."""
-    try:
-        ipaddress.ip_address(str(text))
-    except ValueError:
-        return False
-    return True

@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WAR
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import packet_rules, redispatch
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps import keeps_udp_clients
-from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of, normalise_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     director_needs,
     endpoints,
@@ -36,7 +36,7 @@ def errors(document: model.Document, addresses: Sequence[str], marks: Sequence[f
     for server, destination in uses:
         for number, family in endpoints.unstated_marks(document, server, marks):
             held = [one.address for one in endpoints.router_addresses(document.vrrp_instances)]
-            held = [one for one in held if endpoints.family_of(one) == family]
+            held = [one for one in held if family_of(one) == family]
             needs_address = held and destination.forwarding.method != "NAT"
             if needs_address and not real_server_plan.virtual_addresses(document, server, marks, uses):
                 message = (
@@ -118,7 +118,7 @@ def _assumed_addresses(
         uses = real_server_plan.uses_of(document, inventory.addresses(host))
         for server in (server for server, destination in uses if destination.forwarding.method != "NAT"):
             for number, family in endpoints.unstated_marks(document, server, marks):
-                if [endpoints.family_of(one) for one in held].count(family) != 1:
+                if [family_of(one) for one in held].count(family) != 1:
                     assumed = real_server_plan.virtual_addresses(document, server, marks, uses)
                     message = (
                         "the file does not say which addresses belong to this mark; its real servers get"

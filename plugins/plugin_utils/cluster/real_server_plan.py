@@ -10,7 +10,6 @@ sorry server counts as a real server.
 from __future__ import annotations
 
 import functools
-import ipaddress
 import math
 from collections.abc import Collection, Sequence
 from dataclasses import replace
@@ -19,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import redispatch
-from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address, is_within, normalise_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import endpoints
 
 if TYPE_CHECKING:
@@ -59,7 +58,7 @@ def uses_of(document: model.Document, addresses: Collection[str]) -> list[Use]:
         if pool is not None:
             port, forwarding = effective.real_server_port(server, pool), effective.forwarding(server, pool)
             for address in sorted(own_addresses):
-                if _is_within(address, pool.networks):
+                if is_address(address) and is_within(address, pool.networks):
                     uses.append(((number, math.inf), (server, endpoints.Destination(address, port, forwarding))))
     return [use for _position, use in sorted(uses, key=lambda item: item[0])]
 
@@ -87,13 +86,6 @@ def _index_destinations(key: _ByIdentity) -> dict[str, list[tuple[tuple[int, flo
                 ((number, position), (server, destination))
             )
     return index
-
-
-def _is_within(address: str, networks: Sequence[str]) -> bool:
-    try:
-        return any(ipaddress.ip_address(address) in ipaddress.ip_network(network) for network in networks)
-    except ValueError:  # a host name
-        return False
 
 
 def without_dns_pools(document: model.Document) -> model.Document:
@@ -129,11 +121,6 @@ def virtual_addresses(
     return list(dict.fromkeys([*certain, *([one for one in possible if one not in translated] or possible)]))
 
 
-def gateway(document: model.Document, server: model.VirtualServer, real: str, marks: Sequence[Mark] = ()) -> str | None:
-    """The gateway for the answers of a NAT real server. None if there is no suitable address."""
-    return next(iter(endpoints.gateways(document, server, real, marks)), None)
-
-
 def ports(document: model.Document, addresses: Collection[str], marks: Sequence[Mark]) -> list[dict[str, object]]:
     """The ports of a real server that clients and health checks connect to, in the format of the module real_server."""
     uses = uses_of(document, addresses)
@@ -145,7 +132,7 @@ def ports(document: model.Document, addresses: Collection[str], marks: Sequence[
             else:
                 distinct[endpoint, own, True] = None
         for real in server.server_blocks:
-            is_own = _is_within(own, real.networks) if isinstance(real, model.DnsPool) else real.address == own
+            is_own = is_within(own, real.networks) if isinstance(real, model.DnsPool) else real.address == own
             if not is_own:
                 continue
             for check in real.checks:
@@ -214,7 +201,6 @@ def _nat_service(
     protocol = effective.protocol(server)
     if destination.port and protocol:
         service.update(port=destination.port, protocol=protocol.lower())
-    way = gateway(document, server, destination.address, marks)
-    if way:
-        service["gateway"] = way
+    if gateways := endpoints.gateways(document, server, destination.address, marks):
+        service["gateway"] = gateways[0]
     return service

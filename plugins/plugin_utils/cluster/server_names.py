@@ -11,8 +11,8 @@ from __future__ import annotations
 import functools
 from typing import Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.words import quoted
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 
 MAX_NAME_LENGTH = 253
 """That of a DNS name. It leaves room in the line for any characters."""

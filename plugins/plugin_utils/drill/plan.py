@@ -11,7 +11,6 @@ that the plan does not set.
 
 from __future__ import annotations
 
-import ipaddress
 import re
 import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -24,6 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.blocks im
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.values import text_of, unknown_key
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import instead_of_number, nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.drill import settings
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import shape_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils import schema
 from ansible_collections.lvs.cluster.plugins.plugin_utils.schema import vol
@@ -337,9 +337,7 @@ def _window(text: str) -> Mistakes:
 def _address_help(text: str) -> str:
     """The remedy for a text that is no IP address."""
     bare, port = habits.split_endpoint(text.partition("/")[0])
-    try:
-        ipaddress.ip_address(bare)
-    except ValueError:
+    if not is_address(bare):
         return _EXPECTED["address"]
     return f"write address: {bare}, and port: {port}" if port else f"write {bare}, without prefix length or brackets"
 

@@ -32,11 +32,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     list_addresses,
     list_floating_ports,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import (
-    find_weight,
-    is_neighbour,
-    is_within,
-)
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_neighbour
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import is_checked_like_clients
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import reaches_every_server

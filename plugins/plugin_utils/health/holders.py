@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, WARNING, Finding
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames

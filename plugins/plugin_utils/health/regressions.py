@@ -16,7 +16,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils import network
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import TIMEOUT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Member
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
 

@@ -21,7 +21,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     Finding,
     list_addresses,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour, is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service

@@ -17,7 +17,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     format_endpoint,
     list_addresses,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight, is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import return_path

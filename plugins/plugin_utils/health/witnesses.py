@@ -31,7 +31,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
-from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_within
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import reaches_every_server
 

@@ -10,9 +10,10 @@ import re
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Any, TypedDict
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import is_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, fwmarks
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import is_address, plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory

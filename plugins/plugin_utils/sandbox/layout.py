@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of, normalise_address
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import endpoints
 from ansible_collections.lvs.cluster.plugins.plugin_utils.sandbox.blueprint import HOSTS, SandboxError
 
@@ -239,7 +239,7 @@ class Layout:
             for (_index, address), gateways in endpoints.all_gateways(document, cluster.marks).items():
                 host = self.owners.get(normalise_address(address), "")
                 if gateways and host in unrouted:
-                    self.gateways[host][endpoints.family_of(address)] = gateways[0]
+                    self.gateways[host][family_of(address)] = gateways[0]
 
 
 def _parse_network(address: str) -> Network:

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import firewalls, forwarded, nft_rules, openings, selinux
 from ansible_collections.lvs.cluster.plugins.module_utils.host.firewall_choice import choose
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting, Step
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
 
 DR = {"address": "192.0.2.80", "protocol": "tcp", "port": "80"}
 NAT = {**DR, "address": "192.0.2.81"}
@@ -85,7 +86,7 @@ def test_ufw_accepts_adverts_on_the_macvlan(version, protocol):
 )  # fmt: skip
 def test_a_rule_has_its_addresses_as_ufw_lists_them(written, listed):
     """Else every play would add the rule again, and `absent` would leave it."""
-    want = openings.ufw([openings.Opening(openings.family_of(written), "tcp", "80", written)])
+    want = openings.ufw([openings.Opening(family_of(written), "tcp", "80", written)])
     assert names(want, Kind.UFW_RULE) == [f"from {one} to any port 80 proto tcp" for one in listed]
 
 

@@ -14,7 +14,7 @@ from ..findings import InvalidValue, SuspectValue
 from ..syntax.words import quoted
 from .lines import name, read_address_port, read_numbers, write_address_port, write_numbers
 from .options import Option, read_options, write_options
-from .scalars import FOREVER, Kind, Seconds, address, check_extra, first_word, integer
+from .scalars import FOREVER, Kind, Seconds, address, check_extra, first_word, integer, is_valid_address
 from .values import GroupMember, Linkbeat, Track, UnicastPeer, UpDownDelay, VirtualAddress
 
 _ANY = ("default", "any", "all", "default6")
@@ -119,7 +119,7 @@ class AddressLines(Lines):
         except InvalidValue as bad:
             if bad.code == "unknown-option" and words[bad.word] in ("netmask", "mask", "prefix", "prefixlen"):
                 raise _other_help(bad, _as_prefix(where, "".join(words[bad.word + 1 : bad.word + 2]))) from None
-            if bad.code == "unknown-option" and _valid(words[bad.word].partition("/")[0]):
+            if bad.code == "unknown-option" and is_valid_address(words[bad.word].partition("/")[0]):
                 raise _other_help(bad, "one address per line") from None
             raise
         if "brd" in parts:
@@ -148,7 +148,7 @@ class AddressLines(Lines):
 
     def write(self, value: VirtualAddress) -> str:
         where = value.address
-        if where not in _ANY and not _valid(where):
+        if where not in _ANY and not is_valid_address(where):
             raise ValueError(f"{value.address!r} is not a valid address")
         if value.scope is not None and value.scope not in _SCOPES and not value.scope.isdigit():
             raise ValueError(f"{value.scope!r} is not a valid scope")
@@ -160,14 +160,6 @@ def _other_help(bad: InvalidValue, help_text: str) -> InvalidValue:
     other = InvalidValue(bad.message, help_text, code=bad.code, word=bad.word)
     other.instead = bad.instead
     return other
-
-
-def _valid(where: str) -> bool:
-    try:
-        address(where)
-    except InvalidValue:
-        return False
-    return True
 
 
 def _lifetime(word: str) -> int:

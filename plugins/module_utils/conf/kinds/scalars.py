@@ -120,6 +120,15 @@ def address(word: str, family: int = 0, *, with_port: bool = False) -> str:
     raise InvalidValue(f"'{word}' is not {kind} address", lambda: _address_help(word, with_port), code="bad-address")
 
 
+def is_valid_address(word: str) -> bool:
+    """Whether `address` accepts the word."""
+    try:
+        address(word)
+    except InvalidValue:
+        return False
+    return True
+
+
 def is_ipv6(word: str) -> bool:
     """Whether an address as written is IPv6."""
     return ":" in word

@@ -10,11 +10,11 @@ no inventory, and use `expand_without_inventory`.
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ...network import is_address
 from .. import model
 from . import directors, from_mapping, habits
 from .empty_keys import drop_empty_keys
@@ -186,12 +186,3 @@ def summarize_groups(description: Block) -> dict[str, Block]:
             "ip_family": "inet6" if is_ipv6 else "inet",
         }
     return groups
-
-
-def is_address(text: str) -> bool:
-    """Whether a text is an IP address."""
-    try:
-        ipaddress.ip_address(text)
-    except ValueError:
-        return False
-    return True

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..findings import ERROR, NOTE, WARNING, InvalidValue, SuspectValue
-from ..kinds.scalars import address
+from ..kinds.scalars import is_valid_address
 from ..model.spec import GONE, LINE, Spec, spec
 from ..syntax.words import split
 
@@ -85,7 +85,7 @@ def recovered_value(kind: Kind, words: Sequence[str], bad: InvalidValue, first: 
         where, slash, _length = words[at].partition("/") if 0 <= at < len(words) else ("", "", "")
         if bad.instead:
             words = bad.instead
-        elif slash and bad.code in ("bad-address", "bad-prefix") and _is_address(where):
+        elif slash and bad.code in ("bad-address", "bad-prefix") and is_valid_address(where):
             words = [*words[:at], where, *words[at + 1 :]]
         else:
             return None
@@ -106,7 +106,7 @@ def excuse_prefix(kind: Kind, node: Node, bad: InvalidValue, first: int) -> Inva
         return bad
     where, _slash, length = words[at].partition("/")
     bits = 128 if ":" in where else 32
-    if not _is_address(where) or length not in map(str, range(bits + 1)):
+    if not is_valid_address(where) or length not in map(str, range(bits + 1)):
         return bad
     try:
         value = kind.read([*words[:at], where, *words[at + 1 :]])
@@ -116,11 +116,3 @@ def excuse_prefix(kind: Kind, node: Node, bad: InvalidValue, first: int) -> Inva
     suspect = SuspectValue(value, message, f"write {where}", code="extra-words", word=bad.word)
     suspect.level = NOTE if int(length) == bits else WARNING
     return suspect
-
-
-def _is_address(word: str) -> bool:
-    try:
-        address(word)
-    except InvalidValue:
-        return False
-    return True
