@@ -19,7 +19,6 @@ from typing import Any, NamedTuple
 
 from ..network import SYNC_PORT
 from ..paths import SETTINGS_FOLDER
-from . import openings as syntax
 from .openings import Opening
 from .settings import UNITS, Desired, Kind, Setting
 
@@ -174,17 +173,6 @@ def _drop(passage: Passage) -> str:
     return (
         f'iifname "{passage.interface}" meta nfproto {nfproto} {packets} {words} saddr != {{ {sources} }} counter drop'
     )
-
-
-def firewalld(allowed: Sequence[Passage], zones: Mapping[str, str]) -> Desired:
-    """Rich rules of firewalld, for now and for the next boot. zones: the zone of each interface. The default zone is
-    used for the others."""
-    return syntax.firewalld(openings(allowed), zones)
-
-
-def ufw(allowed: Sequence[Passage]) -> Desired:
-    """Rules of ufw, in the format of `ufw show added`. ufw saves them itself. It supports vrrp since 0.36.2."""
-    return syntax.ufw(openings(allowed))
 
 
 BACKENDS = ("nftables", "firewalld", "ufw")

@@ -11,11 +11,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.firewall import (
     UNIT,
     UNITS,
     Passage,
-    firewalld,
     nftables,
+    openings,
     passages,
-    ufw,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.host.openings import firewalld, ufw
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind, Setting
 
 NETWORKS = {"eth0": ["192.0.2.1/24", "fe80::1/64"], "eth1": ["10.0.0.1/24"]}
@@ -57,8 +57,8 @@ def test_the_link_between_agents():
     assert unknown == []
     text = nftables(actual)[Setting(Kind.FILE, RULES)]
     assert 'iifname "eth0" meta nfproto ipv4 tcp dport 9651 ip saddr != { 192.0.2.2 } counter drop' in text
-    assert any('port port="9651" protocol="tcp" accept' in setting.name for setting in firewalld(actual, {}))
-    assert any("to any port 9651 proto tcp" in setting.name for setting in ufw(actual))
+    assert any('port port="9651" protocol="tcp" accept' in setting.name for setting in firewalld(openings(actual), {}))
+    assert any("to any port 9651 proto tcp" in setting.name for setting in ufw(openings(actual)))
 
 
 def test_nftables_drops_what_others_send():
@@ -98,7 +98,9 @@ def test_firewalld_has_the_rules_in_the_zone_of_the_interface(interface, zone):
         asked = {"--get-zone-of-interface=eth0": (0, "internal\n", ""), "--get-zone-of-interface=eth1": (0, "\n", "")}
         return asked.get(words[1], (2, "no zone\n", ""))
 
-    (name,) = [s.name for s in firewalld([VRRP._replace(interface=interface)], firewalls.zones(run, [interface]))]
+    (name,) = [
+        s.name for s in firewalld(openings([VRRP._replace(interface=interface)]), firewalls.zones(run, [interface]))
+    ]
     rule = 'rule family="ipv4" source address="192.0.2.2" protocol value="vrrp" accept'
     assert name == f"{zone}{rule}"
     where = [f"--{zone.strip()}"] if zone else []
@@ -113,12 +115,12 @@ def test_firewalld_has_the_rules_in_the_zone_of_the_interface(interface, zone):
 
 
 def test_firewalld_and_ufw_let_the_peers_in():
-    assert [setting.name for setting in firewalld([VRRP, AH, SYNC], {})] == [
+    assert [setting.name for setting in firewalld(openings([VRRP, AH, SYNC]), {})] == [
         'rule family="ipv4" source address="192.0.2.2" protocol value="vrrp" accept',
         'rule family="ipv4" source address="192.0.2.2" protocol value="ah" accept',
         'rule family="ipv4" source address="192.0.2.2" port port="8848" protocol="udp" accept',
     ]
-    assert [setting.name for setting in ufw([VRRP, SYNC])] == [
+    assert [setting.name for setting in ufw(openings([VRRP, SYNC]))] == [
         "in on eth0 from 192.0.2.2 proto vrrp",
         "in on eth0 from 192.0.2.2 to any port 8848 proto udp",
     ]

@@ -197,11 +197,6 @@ def accept(document: model.Document, instance: model.VrrpInstance) -> bool:
     return priority(instance) == 255 or not strict(document, instance)
 
 
-def check_unicast_src(document: model.Document, instance: model.VrrpInstance) -> bool:
-    """Whether unicast adverts must come from a configured peer."""
-    return bool(instance.check_unicast_src or global_defs(document).vrrp_check_unicast_src)
-
-
 def v3_checksum_as_v2(document: model.Document, instance: model.VrrpInstance) -> bool:
     """Whether IPv4 VRRPv3 checksums leave out the pseudo header."""
     return _first(instance.v3_checksum_as_v2, global_defs(document).v3_checksum_as_v2, otherwise=False)
