@@ -11,7 +11,7 @@ from typing import Any, Callable, NamedTuple
 from .network import RETAINED_LABEL
 
 Run = Callable[[list[str]], tuple[int, str, str]]
-"""Runs a program and returns its exit status, output and error output."""
+"""Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 
 class InterfaceError(Exception):

@@ -48,11 +48,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     module.run_command_environ_update = C_LOCALE
-
-    def run(words: list[str]) -> tuple[int, str, str]:
-        status, out, error = module.run_command(words)  # type: ignore[no-untyped-call]
-        return status, out, error
-
+    run = module.run_command
     text = (module.params["content"] or "") if module.params["state"] == "present" else ""
     systemd = module.params["service_manager"] == "systemd"
     path = bird.path()

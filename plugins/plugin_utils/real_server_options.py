@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.lvs.cluster.plugins.module_utils.real_server.request import OPTIONS
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server import request
+from ansible_collections.lvs.cluster.plugins.plugin_utils import steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check, inventory
 
 
@@ -35,8 +35,7 @@ def complete(options: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[s
 
 def add_defaults(options: Mapping[str, Any]) -> dict[str, Any] | None:
     """Completed options as the module would read them. None if they are invalid."""
-    checked = ArgumentSpecValidator(OPTIONS).validate(inventory.plain(options))  # type: ignore[no-untyped-call]
-    return None if checked.error_messages else dict(checked.validated_parameters)
+    return steps.validate_options(request, dict(options))
 
 
 def _with_directors(cluster: object, known: inventory.Inventory) -> object:

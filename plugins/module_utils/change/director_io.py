@@ -284,7 +284,7 @@ class Director:
             "hold": change.hold.dump() if change.hold and state == guard_states.GOOD else None,
             "warnings": self.warnings,
         }
-        state_io.write_private(STATE, json.dumps(document).encode())
+        file_io.replace(STATE, json.dumps(document).encode())
 
     def _mask(self, message: str) -> str:
         texts = (from_octets(one.data or b"") for one in (self.change.wanted, self.change.before))
@@ -370,6 +370,6 @@ def begin(change: Change, expected: ExpectedState, interfaces: tuple[str, ...], 
 
 def write_hold_file() -> None:
     """Raises ApplyError if keepalived may be unable to read it: it would assume 0, and become a second master."""
-    state_io.write_private(adverts.HOLD_FILE, b"1\n")
+    file_io.replace(adverts.HOLD_FILE, b"1\n")
     if error := file_io.apply_default_labels(os.path.dirname(adverts.HOLD_FILE), adverts.HOLD_FILE):
         raise watch.ApplyError(f"{error}; a joint change needs this label: install or repair policycoreutils")

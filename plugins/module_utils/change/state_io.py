@@ -9,14 +9,13 @@ token of the change, so that a play that has ended cannot confirm the change of 
 
 from __future__ import annotations
 
-import fcntl
 import json
-import os
 import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io
+from ..host.detach import is_locked
 from . import guard_states, undo
 from .standing import DirectorStanding, Hold
 
@@ -63,11 +62,6 @@ printf '%s' "$state"
 """.rstrip()
 
 
-def write_private(path: str, data: bytes) -> None:
-    """Replace a file atomically. Only root can read it."""
-    file_io.replace(path, data)
-
-
 def read_state() -> dict[str, Any]:
     """The last state that a guard wrote. {} if there is none."""
     try:
@@ -79,17 +73,7 @@ def read_state() -> dict[str, Any]:
 
 def is_guarded() -> bool:
     """Whether a guard is running."""
-    try:
-        handle = os.open(LOCK, os.O_RDONLY | os.O_CLOEXEC)
-    except FileNotFoundError:
-        return False
-    try:
-        fcntl.flock(handle, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
-    finally:
-        os.close(handle)
-    return False
+    return is_locked(LOCK)
 
 
 def is_pending() -> bool:
@@ -147,7 +131,7 @@ def settle(*, release: bool, wanted: str = "") -> str:
             order = CONFIRM if is_released or is_wanted else REVERT
             token = str(state.get("token", "")).encode()
             if token and file_io.content(order) != token:
-                write_private(order, token)
+                file_io.replace(order, token)
             was_ordered = not is_released
         time.sleep(0.1)
     if undo.is_armed():

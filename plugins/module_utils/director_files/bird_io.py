@@ -9,11 +9,12 @@ import grp
 import os
 import re
 import shutil
-from typing import Callable
+from typing import TYPE_CHECKING
 
 from . import file_io, original_state
 
-Run = Callable[[list[str]], tuple[int, str, str]]
+if TYPE_CHECKING:
+    from ..interfaces import Run
 
 MARK = "# Written by the Ansible collection lvs.cluster; changes here are lost."
 """The first line of the file, by which it is known as ours."""

@@ -7,20 +7,19 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Mapping, Sequence
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING
 
 from ..text import from_octets
 from . import file_io, output
 
 if TYPE_CHECKING:
     from ..conf import model
+    from ..interfaces import Run
 
 RUNS_ANYHOW = 5  # keepalived's exit status for "errors, but it will run"
 INSECURE = 6  # and for scripts that it finds unsafe
 _RENUMBERED = (2, 2, 0)  # before this version both were lower by one (lib/scheduler.h)
 _SECURE = "write enable_script_security and script_user in global_defs; only root may be able to change the scripts"
-Run = Callable[[list[str]], tuple[int, str, str]]
-"""Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 
 def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> tuple[list[str], list[str]]:

@@ -20,7 +20,7 @@ import time
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Callable, Protocol
 
-from ..host.detach import DetachError, detach
+from ..host.detach import DetachError, detach, is_locked
 from ..optional_io import read_text
 from ..segment import socket_io
 from ..segment.listener import SegmentListener
@@ -199,17 +199,7 @@ def start(settings: Settings) -> int:
 
 def running(path: str) -> bool:
     """Whether a probe is writing this log."""
-    try:
-        fd = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
-    except FileNotFoundError:
-        return False
-    try:
-        fcntl.flock(fd, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        return False
-    except BlockingIOError:
-        return True
-    finally:
-        os.close(fd)
+    return is_locked(path)
 
 
 def stop(path: str, limit: float = 10.0) -> bool:

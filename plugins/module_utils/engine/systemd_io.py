@@ -11,7 +11,7 @@ import os
 import socket
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Callable, cast
+from typing import TYPE_CHECKING, cast
 
 from ..optional_io import read_text
 from ..paths import CONTROL_SOCKET, SYSTEMD_MARKER
@@ -19,10 +19,9 @@ from . import alias, floating_units_io, layout, versions
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
 if TYPE_CHECKING:
+    from ..interfaces import Run
     from ..status_types import Response, Status
 
-Run = Callable[[list[str]], tuple[int, str, str]]
-"""Runs a program and returns its exit status, output and error output, like AnsibleModule.run_command."""
 
 CONTROL = CONTROL_SOCKET
 _ANSWER_TIMEOUT = 20.0  # seconds to wait for an answer of the agent, which may have to ask its child processes first
@@ -180,9 +179,9 @@ def _wait_for_restart(parent: int) -> None:
     while True:
         answer = ask_agent("status")
         status = extract_status(answer)
-        if status and not is_outdated(answer) and _ready(status):
-            return
         starting = _list_starting(status) if status else {"parent": parent}
+        if not starting and not is_outdated(answer):
+            return
         usage = {(name, _read_cpu_ticks(first_pids.setdefault(name, pid))) for name, pid in starting.items() if pid}
         now = time.monotonic()
         if not usage <= seen:
@@ -207,10 +206,6 @@ def _read_cpu_ticks(pid: int) -> int:
     """Return the CPU time of a process (utime and stime in proc_pid_stat(5)), or 0 if it is gone."""
     fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
     return sum(map(int, fields[11:13]))
-
-
-def _ready(status: Status) -> bool:
-    return all(process.get("ready") for process in status.get("processes", {}).values())
 
 
 def carry_out(run: Run, orders: Sequence[Command]) -> None:

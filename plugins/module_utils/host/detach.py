@@ -8,6 +8,7 @@ It has a session of its own and inherits no open files.
 
 from __future__ import annotations
 
+import fcntl
 import gc
 import os
 from typing import Callable
@@ -43,6 +44,18 @@ def detach(work: Callable[[Report], None]) -> str:
     if kind != "ready":
         raise DetachError(rest or "it ended before it was ready")
     return rest
+
+
+def is_locked(path: str) -> bool:
+    """Whether a process holds the flock of this file. That is how a background process shows that it runs."""
+    try:
+        with open(path, "rb") as file:
+            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except BlockingIOError:
+        return True
+    return False
 
 
 def _serve(work: Callable[[Report], None], writer: int) -> None:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from ..change import history_io, state_io
 from ..change.revision import MARKER
-from ..change.snapshot_io import DirectorState, run_tool
+from ..change.snapshot_io import DirectorState, own_addresses, run_tool
 from ..change.standing import DirectorStanding
 from ..director_files import bird_io, file_io, peer_key_io, scripts
 from ..engine import commands
@@ -22,7 +22,7 @@ from ..engine import systemd_io as service
 from ..host import connection_table, connection_table_io, container_io, director, firewall, firewall_choice, linux_io
 from ..host.learned_routes_io import keep_learned_routes
 from ..host.module import differs
-from ..host.real_server import LINKS, owners
+from ..host.real_server import owners
 from ..host.settings import ConflictError, Record, RecordError
 from ..paths import CONFIG_FILE
 
@@ -93,15 +93,6 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
         return
     if systemd and present.orders(engine, digest, restart=False, check_mode=True):
         yield "service"
-
-
-def own_addresses() -> set[str]:
-    """The addresses of this host, without the virtual addresses that it has as a real server."""
-    try:
-        networks = linux_io.networks(run_tool)
-    except linux_io.HostError:
-        return set()
-    return {one.split("/")[0] for link, each in networks.items() if link not in LINKS for one in each}
 
 
 def read_fingerprint() -> str:

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 _STATES = {"drained": "drained", "maintenance": "in maintenance", "serving": "in service"}
 
 
@@ -19,9 +21,9 @@ def describe_drain(
     lines = []
     for host, result in used.items():
         verb = "would be" if is_check_mode and result.get("changed") else "is"
-        clients = _count(int(result.get("active", 0)), "active connection")
+        clients = format_count(int(result.get("active", 0)), "active connection")
         if result.get("sessions"):
-            clients += f", {_count(int(result['sessions']), 'sticky client')}"
+            clients += f", {format_count(int(result['sessions']), 'sticky client')}"
         lines.append(f"{host}: {server} {verb} {_STATES[state]}; {clients}")
     if failed:
         lines.append(f"{', '.join(failed)}: failed, see above; {server} may be in another state there")
@@ -33,7 +35,3 @@ def describe_drain(
             left += f"; sticky clients are left on {', '.join(sticky)}"
         lines += [f"{server} is {_STATES[state]} on {', '.join(used)}, and {left}"] if used else []
     return lines
-
-
-def _count(count: int, noun: str) -> str:
-    return f"{count} {noun}{'' if count == 1 else 's'}"

@@ -13,6 +13,7 @@ from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.frontends import Frontend, list_retired_vips
 
@@ -41,7 +42,7 @@ class Loss(NamedTuple):
             fate = f"moved to {', '.join(self.untested)}, which no check and no request tests"
         if self.frontend.is_vip:
             return f"{self.frontend}: {fate}"
-        return f"{self.frontend}: {fate}, with {self.connections} open connection{'' if self.connections == 1 else 's'}"
+        return f"{self.frontend}: {fate}, with {format_count(self.connections, 'open connection')}"
 
 
 def list_losses(cluster: Cluster) -> list[Loss]:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import is_same_revision
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import removal
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.stage_requests import WaitRequest
@@ -69,7 +70,7 @@ def list_notes(change: Change) -> list[str]:
 
 def _describe_clients(server: RemovedServer) -> str:
     counts = ((server["connections"], "connection"), (server["sessions"], "sticky client"))
-    clients = " and ".join(f"{count} {noun}{'' if count == 1 else 's'}" for count, noun in counts if count)
+    clients = " and ".join(format_count(count, noun) for count, noun in counts if count)
     name = f"the removed server {ServerKey.parse(server['name']).endpoint} of {server['service']}"
     if server["cut_by"] == "failure":
         return f"cut {clients} of {name}, because it fails its check"
