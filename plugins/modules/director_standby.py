@@ -175,22 +175,6 @@ def stand_by(module: AnsibleModule, *, was_standing_by: bool) -> None:
         module.fail_json(msg=f"the director cannot stand by: {error}")
 
 
-def take_over(module: AnsibleModule) -> None:
-    duration = module.params["duration"]
-    if error := make_request(module, "takeover", *([] if duration is None else ["--for", str(duration)])):
-        module.fail_json(msg=f"the director cannot take over: {error}")
-
-
-def end_requests(module: AnsibleModule) -> None:
-    if error := make_request(module, "standby", "--end"):
-        module.fail_json(msg=f"the standby or takeover cannot be ended: {error}")
-
-
-def stay_idle(module: AnsibleModule) -> None:
-    if duties := wait_until_none(module, readiness.list_known_duties):
-        module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
-
-
 def finish_connections(module: AnsibleModule, status: Status | None) -> None:
     """The agent resets what is left at its own deadline, so the timeout is only for an agent that fails to."""
     seconds_left = max((row["seconds_left"] for row in moves.read_moves(status)["finishing"].values()), default=0.0)
@@ -198,14 +182,6 @@ def finish_connections(module: AnsibleModule, status: Status | None) -> None:
         wait_until_none(module, moves.list_unfinished, module.params["duration"])
     elif unfinished := wait_until_none(module, moves.list_unfinished, module.params["timeout"] + seconds_left):
         module.fail_json(msg=f"the director still has clients: {unfinished}")
-
-
-def become_ready(module: AnsibleModule, *, ends_standby: bool) -> None:
-    error = end_standby(module) if ends_standby else ""
-    if error:
-        module.fail_json(msg=f"the standby cannot be ended: {error}")
-    if waits := wait_until_none(module, lambda status: readiness.list_waits(status, module.params["linked"])):
-        module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=ends_standby)
 
 
 def would_change(module: AnsibleModule, status: Status) -> bool:
@@ -226,6 +202,29 @@ def end_standby(module: AnsibleModule) -> str:
     if error or not module.params["reclaim"]:
         return error
     return run_standby(module, "--", *module.params["reclaim"], command="takeover") or run_standby(module, "--end")
+
+
+def reach_state(module: AnsibleModule, status: Status | None, *, is_changed: bool) -> None:
+    """Bring the director into the state of the task, or wait for that. status: the one from before."""
+    state, duration = module.params["state"], module.params["duration"]
+    if state == "standby":
+        stand_by(module, was_standing_by=bool(status and readiness.is_standing_by(status)))
+    elif state == "master":
+        if error := make_request(module, "takeover", *([] if duration is None else ["--for", str(duration)])):
+            module.fail_json(msg=f"the director cannot take over: {error}")
+    elif state == "elected":
+        if error := make_request(module, "standby", "--end"):
+            module.fail_json(msg=f"the standby or takeover cannot be ended: {error}")
+    elif state == "idle":
+        if duties := wait_until_none(module, readiness.list_known_duties):
+            module.fail_json(msg=f"the director has clients although it should stand by: {duties}")
+    elif state == "finished":
+        finish_connections(module, status)
+    else:
+        if is_changed and (error := end_standby(module)):
+            module.fail_json(msg=f"the standby cannot be ended: {error}")
+        if waits := wait_until_none(module, lambda now: readiness.list_waits(now, module.params["linked"])):
+            module.fail_json(msg=f"after {module.params['timeout']} s it still waits for {waits}", changed=is_changed)
 
 
 def main() -> None:
@@ -249,20 +248,8 @@ def main() -> None:
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
     changed = bool(status and would_change(module, status))
     before = {"mastered": readiness.list_mastered(status), "had_clients": bool(readiness.list_known_duties(status))}
-    if module.check_mode:
-        pass
-    elif state == "standby":
-        stand_by(module, was_standing_by=bool(status and readiness.is_standing_by(status)))
-    elif state == "master":
-        take_over(module)
-    elif state == "elected":
-        end_requests(module)
-    elif state == "idle":
-        stay_idle(module)
-    elif state == "finished":
-        finish_connections(module, status)
-    else:
-        become_ready(module, ends_standby=changed)
+    if not module.check_mode:
+        reach_state(module, status, is_changed=changed)
     status = read_status()
     linked = readiness.list_answering(status) if status else []
     resets = moves.list_resets(status) + (moves.list_unfinished(status) if state == "finished" else [])

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from . import alias
@@ -54,32 +54,28 @@ def plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, r
     A running engine gets a new configuration by a reload and not by a restart, because a restart gives up the virtual
     addresses. `restart` is for a new version of the program.
     """
-    return tuple(_plan_commands(units, engine, reload, restart))
-
-
-def _plan_commands(units: Mapping[str, Unit], engine: str | None, reload: bool, restart: bool) -> Iterator[Command]:
+    orders: list[Command] = []
     for name, unit in units.items():
         if name != engine and unit.exists and not unit.rests:
-            yield ("disable", "--now", ENGINES[name])
+            orders.append(("disable", "--now", ENGINES[name]))
         if name != engine and unit.has_alias:
-            yield REMOVE_ALIAS
+            orders.append(REMOVE_ALIAS)
     if engine is None:
-        return
+        return tuple(orders)
     unit = units[engine]
     if not unit.exists:
         raise UnitError(f"{ENGINES[engine]} is {unit.load}: it cannot be started")
     if unit.enabled not in ("enabled", "static"):
-        yield ("enable", *(["--no-reload"] if unit.lacks_alias and not unit.runs else []), ENGINES[engine])
+        orders.append(("enable", *(["--no-reload"] if unit.lacks_alias and not unit.runs else []), ENGINES[engine]))
     if unit.lacks_alias and not unit.runs:
-        yield ADD_ALIAS
+        orders.append(ADD_ALIAS)
     if not unit.runs:
-        yield ("start", ENGINES[engine])
-    elif restart:
-        yield ("restart", ENGINES[engine])
-    elif reload:
-        yield ("reload", ENGINES[engine])
+        orders.append(("start", ENGINES[engine]))
+    elif restart or reload:
+        orders.append(("restart" if restart else "reload", ENGINES[engine]))
     if unit.lacks_alias and unit.runs:
-        yield ADD_ALIAS  # last, because its new parent continues without a gap only with the file that is loaded
+        orders.append(ADD_ALIAS)  # last: its new parent continues without a gap only with the file that is loaded
+    return tuple(orders)
 
 
 def reloads_before_start(orders: Sequence[Command]) -> bool:
