@@ -1,15 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Install lvs-agent on a director, or remove it.
-
-Installs `lvs-agent` from this collection on a director. The director needs no network access and no packages except
-`python3`. The archive is sent only if the director has another version. The version is a digest of the content. The
-current and the previous version stay in `/usr/local/lib/lvs-agent`. If the host has no keepalived,
-`/usr/local/sbin/keepalived` accepts its options (`-v`, `--signum`, `-t` and those of the daemon), so that exporters and
-scripts still work. If keepalived is installed later, that command runs it. Does not start, stop or restart anything;
-director_engine does that.
-"""
 
 from __future__ import annotations
 

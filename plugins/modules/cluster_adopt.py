@@ -1,13 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write the inventory of an LVS cluster that was set up with other tools.
-
-Writes `inventory.yml`, `group_vars` and `host_vars` on the controller, from what cluster_host_info found on the hosts.
-A director that runs keepalived keeps its file unchanged. Files of ldirectord, heartbeat and piranha are converted like
-`lvs-agent convert` does; without such files the kernel's IPVS table is converted. Changes no host. `findings` lists
-what was not converted and what is left to do.
-"""
 
 from __future__ import annotations
 

@@ -1,13 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check the configurations of all directors before any host changes.
-
-Reads each director's configuration on the controller and fails with all errors of all directors at once, each with its
-path in the YAML or its line in the text. Also compares the directors. Virtual routers, versions, intervals, passwords,
-addresses, sync groups and services must be the same on all of them, and priorities must differ. Changes no host. Use it
-once in a play, with `run_once`, before the plays that change hosts.
-"""
 
 from __future__ import annotations
 

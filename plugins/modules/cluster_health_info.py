@@ -1,13 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Examine a director or a real server for the preflight and the verdict.
-
-Reads the interfaces, routes, listening sockets and firewall rules of the host, and on a director the state of the
-engine and the IPVS table. cluster_verdict compares the reports of all hosts. A director asks by ARP or neighbour
-discovery for the VIPs and for the addresses of the directors, and opens one TCP connection to each port that a health
-check uses.
-"""
 
 from __future__ import annotations
 

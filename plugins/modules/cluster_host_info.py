@@ -1,13 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the role of a host in an LVS cluster that was set up with other tools.
-
-Reads the files of ldirectord, heartbeat, piranha and keepalived, the kernel's IPVS table, addresses, routes, and the
-sysctls for ARP. Finds the scripts and settings that put addresses on `lo` and on tunnels at boot. Changes nothing and
-loads no kernel module. The result can contain passwords of health checks, so use `no_log`. Keys of heartbeat are not
-read. The playbook `lvs.cluster.adopt` makes an inventory from the result with cluster_adopt.
-"""
+"""The result can contain passwords of health checks, so its task needs `no_log`."""
 
 from __future__ import annotations
 

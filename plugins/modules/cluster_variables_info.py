@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the facts and the variables of an import that the clusters use.
-
-Reads the variables of the directors and real servers, and contacts no host. Warns of `group_vars` and `host_vars` with
-settings that Ansible does not read.
-"""
 
 from __future__ import annotations
 

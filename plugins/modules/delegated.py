@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a module of Ansible on a delegate.
-
-With `delegate_to`, Ansible connects to the wrong host if `ansible_host` is made from `inventory_hostname`. This module
-connects to the delegate as its own tasks do.
-"""
 
 from __future__ import annotations
 

@@ -1,13 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Let BIRD advertise the VIPs of an LVS director to its routers.
-
-Writes the `bird.conf` for `announce` of the cluster configuration, and lets BIRD 2 run with it. BIRD announces the
-addresses that the agent of the director can serve. It must be installed. A `bird.conf` that neither this collection nor
-the distribution's package has written is kept, and the module fails. If the configuration has no `announce`, or with
-`state=absent`, stops BIRD and restores the file from before, but only if this collection had written it.
-"""
 
 from __future__ import annotations
 

@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check with one task whether a director needs changes.
-
-Checks the file, kernel modules and sysctls, firewall, agent and service, for which the role director needs a task each.
-Changes nothing. The playbook `lvs.cluster.site` skips directors that need no changes.
-"""
 
 from __future__ import annotations
 

@@ -1,16 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run either lvs-agent or keepalived on a director.
-
-Enables and starts the unit of one program; stops and disables that of the other one. While the agent is the engine,
-`keepalived.service` is an alias of `lvs-agent.service`, so that commands, dependencies and drop-ins for keepalived
-apply to the agent. `orders` has it as `alias` and `unalias`. A running program reads a new configuration by a reload.
-It is restarted only with `restart`. The agent restarts without an interruption; keepalived gives up the VIPs for a
-moment. The agent is also reloaded if it runs another configuration than its file has, for example after a play that was
-interrupted. The task fails if the agent refuses the file and keeps the old configuration. If the unit does not start,
-the message contains the end of its journal.
-"""
 
 from __future__ import annotations
 

@@ -1,18 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prepare the firewall of an LVS director.
-
-Opens firewalld, ufw or an nftables ruleset that drops by default for VRRP (with AH where it is used, also on macvlans),
-BFD, the port of `lvs_sync_daemon` and the peer link. Lets IPVS forward through that firewall. Under firewalld and ufw,
-DR and TUN are exempt from connection tracking, and `net.ipv4.vs.conntrack` is set for NAT. An nftables ruleset gets
-chains that accept these packets. Writes the nftables tables for the keywords `snat` and `ports`, with any `backend`.
-Opens the ports of virtual services for clients if the inventory has `lvs_open_ports=true`. Under SELinux, lets
-keepalived connect to the ports of its health checks (`keepalived_connect_any`). Fails if IPVS of the running kernel
-cannot send an encapsulation that the configuration names. A service restores the tables and chains at boot, and
-whenever the ruleset is flushed. If no other director has a known address on the network of an interface, VRRP is
-accepted from that whole network, and the result says so. keepalived_config returns the directors and interfaces.
-"""
 
 from __future__ import annotations
 

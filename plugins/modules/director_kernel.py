@@ -1,16 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Set the kernel modules and sysctls of an LVS director, or restore them.
-
-Loads modules, sets sysctls, and writes `/etc/modules-load.d/lvs-director.conf` and `/etc/sysctl.d/zz-lvs-director.conf`
-for the next boot. Warns if another file sets one of them to another value. Before it switches on IPv6 forwarding, sets
-`accept_ra` to 2 on each interface whose routes the kernel has learned from router advertisements, so that they stay.
-Writes the size of the IPVS connection table to `/etc/modprobe.d/00-lvs-director.conf` before it loads `ip_vs`. A module
-that is loaded already keeps its size until the next boot. keepalived_config returns what a `keepalived.conf` needs.
-Stores the previous settings in `/var/lib/lvs-cluster/host.json`. `state=absent` restores them; a module that is in use
-stays loaded.
-"""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create, read or store the key of the peer link.
-
-Set `no_log` on a task with `state=fetched` or `state=stored`.
-"""
+"""A task with `state=fetched` or `state=stored` needs `no_log`."""
 
 from __future__ import annotations
 

@@ -1,13 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Install check and notify scripts on a director.
-
-Writes all scripts at once. Files that were at their paths before are kept, and `state=absent` restores them. With
-`description`, fails if the director would not run one of them, for example because the `#!` line is missing, its
-`script_user` may not run it, or `enable_script_security` forbids it. The previous files are then restored. A script
-that is missing in a later `scripts` stays until `state=absent`, because the running configuration may still use it.
-"""
+"""A script that a later `scripts` lacks stays until `state=absent`, because the running configuration may use it."""
 
 from __future__ import annotations
 

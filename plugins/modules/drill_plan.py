@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check the plan of a game day, which is a list of drills.
-
-Reads the plan on the controller and contacts no host. Fails with all errors, each with its path and how to fix it. Uses
-the variables of that role for options that the plan does not set.
-"""
 
 from __future__ import annotations
 

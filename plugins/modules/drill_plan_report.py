@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Add a drill to the report of a game day.
-
-Writes `report.html` and `report.json` with one row for each drill of a plan into a directory on the controller. If
-`dest` has the report of an earlier game day with the same plan, the new report shows the differences.
-"""
 
 from __future__ import annotations
 

@@ -1,12 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read what a director logged during an incident.
-
-Reads the journal entries of the engine, `lvs-agent` or `keepalived`, and those of the kernel about network links. Also
-reads the saved changes of the director's configuration, and measures the difference between its clock and the
-controller's. Changes nothing. Passwords and keys are masked on the host. incident_report makes a page from the results.
-"""
 
 from __future__ import annotations
 

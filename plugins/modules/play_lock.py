@@ -1,11 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep other plays away from a director.
-
-The state `locked` waits for the director's lock, and fails if another play keeps it. The lock lasts until the state
-`released`, or until Ansible ends.
-"""
 
 from __future__ import annotations
 

@@ -1,14 +1,7 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Capture what directors say to each other and who answers for the VIPs.
-
-Captures ARP, Neighbor Discovery, VRRP, BFD and the connections that IPVS daemons send each other on one interface, and
-writes them on the controller as a file for tcpdump, Wireshark and incident_report. Uses `tcpdump` if the host has it,
-and otherwise a packet socket. Leaves nothing on the host. Asks every second who has each address, with probes that
-change no ARP cache. The times in the file are by the controller's clock, so that the files of several hosts can be
-merged.
-"""
+"""The times in the file are by the controller's clock, so that the files of several hosts can be merged."""
 
 from __future__ import annotations
 
