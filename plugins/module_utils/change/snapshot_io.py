@@ -17,7 +17,7 @@ from ..engine.systemd_io import ask_agent
 from ..host import firewalls, ipvs_table
 from ..host.ipvs_table_io import read_table_text
 from ..host.real_server import LINKS
-from ..interfaces import InterfaceError, read_interfaces
+from ..interfaces import InterfaceError, Run, read_interfaces
 from ..paths import SEARCH_PATH
 from ..programs_io import ProgramResult, run_program
 from ..service_key import format_destination
@@ -84,7 +84,7 @@ def connections() -> dict[str, tuple[int, int]]:
 class DirectorState:
     """The current state of the director, and the commands that would change it to the new one."""
 
-    def __init__(self, run: service.Run, path: str, *, systemd: bool = True) -> None:
+    def __init__(self, run: Run, path: str, *, systemd: bool = True) -> None:
         self.path = path
         self.before = configuration.content(path)
         self.private = self.before is not None and configuration.is_private(path)
