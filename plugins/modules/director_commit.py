@@ -16,7 +16,6 @@ options:
   description: {description: Internal., type: raw}
   path: {description: Internal., type: path, default: /etc/keepalived/keepalived.conf}
   engine: {description: Internal., type: str, choices: [agent, keepalived], default: agent}
-  restart: {description: Internal., type: bool, default: false}
   watch: {description: Internal., type: int, default: 20}
   confirm_within: {description: Internal., type: int, default: 28}
   state:

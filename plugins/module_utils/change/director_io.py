@@ -59,7 +59,7 @@ class OverdueError(Exception):
 class Change:
     """A change of this director from one revision to another.
 
-    token: names the change in orders. restart: restart the engine in any case. discard: forget `before` afterwards.
+    token: names the change in orders. discard: forget `before` afterwards.
     trial_code: the agent's code for a Trial, or '' if no check is new.
     edit: an edit by hand that the engine has not loaded. It is in `history`, but not stored yet.
     """
@@ -69,7 +69,6 @@ class Change:
     history: tuple[Revision, ...] = ()
     token: str = ""
     hold: Hold | None = None
-    restart: bool = False
     discard: bool = False
     trial_code: str = ""
     edit: Revision | None = None
@@ -143,14 +142,14 @@ class Director:
         change = self.change
         try:
             if change.hold is None:
-                self._install(change.wanted, restart=change.restart, check=self._check)
+                self._install(change.wanted, check=self._check)
                 return
             write_hold_file()
             if self._has_held and change.before.entry.runs:
                 # It gives up its addresses with the old adverts, which the next holder understands.
                 install_io.install(self._hold(change.before, change.hold))
                 time.sleep(self.observer.expected.advert_int + 1.0)
-            install_io.install(self._hold(change.wanted, change.hold), restart=change.restart, check=self._check)
+            install_io.install(self._hold(change.wanted, change.hold), check=self._check)
         except install_io.ERRORS as error:
             raise watch.ApplyError(str(error)) from error
 
@@ -193,14 +192,14 @@ class Director:
             raise watch.ApplyError("\n".join(refused))
         self.warnings += methods_io.prepare_routes(self.change.before, wanted)
 
-    def _install(self, revision: Revision, *, restart: bool = False, check: Callable[[], None] | None = None) -> None:
+    def _install(self, revision: Revision, *, check: Callable[[], None] | None = None) -> None:
         """Install a revision, and keep the addresses of changed routers until an engine has them again."""
         if not self._bridge.places:
-            install_io.install(revision, restart=restart, check=check)
+            install_io.install(revision, check=check)
             return
         interval = 3 * self.observer.expected.advert_int + 1.0
         self._bridge.open(interval + BRIDGE_MARGIN + HANG_TIMEOUT)
-        install_io.install(revision, restart=restart, check=check)
+        install_io.install(revision, check=check)
         began = self.now()
         while self.now() < began + interval + BRIDGE_MARGIN:
             view = self.observe(watch.OBSERVATION_TIME)

@@ -58,7 +58,7 @@ def plan_settings(revision: Revision) -> tuple[settings.Plan, bool]:
 
 
 def plan_commands(
-    revision: Revision, director: DirectorState, changed: Collection[str], *, restart: bool = False
+    revision: Revision, director: DirectorState, changed: Collection[str]
 ) -> tuple[commands.Command, ...]:
     """The arguments for systemctl that make the director run the revision. changed: the files that differ."""
     units = dict(director.units)
@@ -67,18 +67,18 @@ def plan_commands(
             load="loaded", enabled="disabled"
         )  # it is installed first
     outdated = os.path.basename(director.program or "") != revision.program if revision.program else director.outdated
-    restart = restart or (outdated and revision.engine == "agent" and director.program is not None)
+    restart = outdated and revision.engine == "agent" and director.program is not None
     return commands.plan_commands(units, revision.engine, bool(changed) or director.stale, restart)
 
 
-def install(revision: Revision, *, restart: bool = False, check: Callable[[], None] | None = None) -> None:
+def install(revision: Revision, *, check: Callable[[], None] | None = None) -> None:
     """Make the director run the revision, and change only what differs. Raises ERRORS.
 
     check: called when all but the configuration file and the engine are in place; an exception stops the change.
     """
     director = DirectorState(run_tool, revision.path)
     changed, own = list_differing(revision.files), list_differing(revision.own_files)
-    orders = plan_commands(revision, director, changed, restart=restart)
+    orders = plan_commands(revision, director, changed)
     present = {path for path, file in {**revision.files, **revision.own_files}.items() if file.content is not None}
     _write_files(revision, [path for path in changed if path in present and path != revision.path])
     if revision.engine:

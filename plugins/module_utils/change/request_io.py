@@ -123,7 +123,7 @@ def make_change(options: Options, director: DirectorState, wanted: Revision) -> 
         before, edit = replace(before, is_rejected=True), edit and replace(edit, is_rejected=True)
     if edit:
         history = (history[0], edit, *history[1:])[:HISTORY_LENGTH]
-    return Change(before, wanted, history, hold=hold, restart=options["restart"], discard=discard, edit=edit)
+    return Change(before, wanted, history, hold=hold, discard=discard, edit=edit)
 
 
 def list_diffs(change: Change) -> list[dict[str, str]]:

@@ -101,11 +101,11 @@ class DirectorState:
         """Whether the file differs from the one with this digest."""
         return self.before is None or configuration.digest(self.before) != digest
 
-    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> tuple[commands.Command, ...]:
+    def orders(self, engine: str, digest: str) -> tuple[commands.Command, ...]:
         """The arguments for systemctl that apply the file with this digest."""
         units = dict(self.units)
-        if check_mode and not units[engine].exists:
+        if not units[engine].exists:
             # In a normal run, an earlier task would have installed the engine.
             units[engine] = commands.Unit("loaded", "inactive", "disabled")
         fresh = self.differs(digest) or self.stale
-        return commands.plan_commands(units, engine, fresh, restart or self.outdated)
+        return commands.plan_commands(units, engine, fresh, self.outdated)

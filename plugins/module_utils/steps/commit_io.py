@@ -66,7 +66,6 @@ OPTIONS: Values = {
     "description": {"type": "raw"},
     "path": {"type": "path", "default": CONFIG_FILE},
     "engine": {"type": "str", "choices": list(commands.ENGINES), "default": "agent"},
-    "restart": {"type": "bool", "default": False},
     "watch": {"type": "int", "default": 20},
     "confirm_within": {"type": "int", "default": 28},
     "state": {
@@ -129,7 +128,7 @@ def summarize(change: director_io.Change, director: DirectorState, target: Targe
     """Make the part of a preview by which the action plugin decides what to send and how to watch."""
     wanted = change.wanted
     files, diffs = install_io.list_differing(wanted.files), request_io.list_diffs(change)
-    orders = install_io.plan_commands(wanted, director, files, restart=change.restart)
+    orders = install_io.plan_commands(wanted, director, files)
     is_recorded = not install_io.list_differing(wanted.own_files) and bool(history_io.read_history())
     is_running = director.engine == "agent"  # if not, its files may be damaged
     differs = bool(orders or files or diffs or change.hold or install_io.plan_settings(wanted)[1])

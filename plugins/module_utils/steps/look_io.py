@@ -91,7 +91,7 @@ def differing(task: Task, record: Record, present: DirectorState) -> Iterator[st
     if engine == "keepalived" and not all(os.path.exists(program) for program in PROGRAMS):
         yield "agent"
         return
-    if systemd and present.orders(engine, digest, restart=False, check_mode=True):
+    if systemd and present.orders(engine, digest):
         yield "service"
 
 

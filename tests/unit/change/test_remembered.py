@@ -133,7 +133,7 @@ def test_a_revision_is_rejected_from_its_rollback_until_it_runs_again(store, mon
         history = history_io.read_history()
         monkeypatch.setattr(present_io, "capture", lambda *_arguments: (history[0], None))
         wanted = next(revision for revision in history if revision.id == name)
-        change = request_io.make_change({"change": request, "restart": False}, None, wanted)
+        change = request_io.make_change({"change": request}, None, wanted)
         history_io.write_history(change.next_history)
         standing = DirectorStanding(history=tuple(revision.entry for revision in history_io.read_history()))
         return [(entry.id, entry.is_rejected) for entry in DirectorStanding.load(standing.dump()).history]
