@@ -53,9 +53,7 @@ class ActionModule(DelegatedAction):
             }
         wanted, checked = args.pop("real_server", None), args.pop("director", None)
         result.update(changed=False, engine=args.get("engine", "agent"))
-        if args.get("report"):
-            result["report"] = args["report"]
-        elif checked and not _is_no_director(args):
+        if checked and not _is_no_director(args):
             options, shows_diff = {**args, **as_director}, bool(self._task.diff)
             result.update(inspection.examine_and_inspect(self, options, checked, variables, reads_table=shows_diff))
         elif not _is_no_director(args):

@@ -16,7 +16,6 @@ options:
   engine: {description: Internal., type: str, choices: [agent, keepalived], default: agent}
   ports: {description: Internal., type: list, elements: int, default: []}
   modules: {description: Internal., type: list, elements: str}
-  report: {description: Internal., type: dict}
   real_server: {description: Internal., type: dict}
   director: {description: Internal., type: dict}
   version: {description: Internal., type: str, default: ''}

@@ -24,7 +24,6 @@ OPTIONS: Values = {
     "engine": {"type": "str", "choices": ["agent", "keepalived"], "default": "agent"},
     "ports": {"type": "list", "elements": "int", "default": []},
     "modules": {"type": "list", "elements": "str"},
-    "report": {"type": "dict"},  # the action plugin returns it
     "real_server": {"type": "dict"},  # for real_server_health_info
     "director": {"type": "dict"},  # the action plugin runs preflight_io.py with it
     "version": {"type": "str", "default": ""},
