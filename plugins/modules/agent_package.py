@@ -1,15 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Install lvs-agent on a director, or remove it.
-
-Installs `lvs-agent` from this collection on a director. The director needs no network access and no packages except
-`python3`. The archive is sent only if the director has another version. The version is a digest of the content. The
-current and the previous version stay in `/usr/local/lib/lvs-agent`. If the host has no keepalived,
-`/usr/local/sbin/keepalived` accepts its options (`-v`, `--signum`, `-t` and those of the daemon), so that exporters and
-scripts still work. If keepalived is installed later, that command runs it. Does not start, stop or restart anything;
-director_engine does that.
-"""
 
 from __future__ import annotations
 
@@ -66,23 +57,22 @@ def install(module: AnsibleModule) -> None:
     if systemd:
         for warning in install_io.alias_warnings():
             module.warn(warning)
-    results = {"version": digest, "previous": previous or "", "upgraded": previous not in (None, digest)}
     if previous != digest:
         diffs.insert(0, {"before": f"lvs-agent {previous}\n" if previous else "", "after": f"lvs-agent {digest}\n"})
     if module.check_mode or not diffs:
-        module.exit_json(changed=bool(diffs), diff=diffs, **results)
+        module.exit_json(changed=bool(diffs), diff=diffs, version=digest)
     if previous != digest:
         if not archive:
-            module.exit_json(changed=False, wants_archive=True, **results)
+            module.exit_json(changed=False, wants_archive=True, version=digest)
         unpack_io.unpack(archive, digest)
         install_io.switch(digest)
-        install_io.prune(digest, previous)
+        install_io.prune(digest, [previous])
     for path, text in files.items():
         os.makedirs(os.path.dirname(path), exist_ok=True)
         write_file(path, text, 0o755 if path in layout.PROGRAMS else 0o644)
     if any(diff.get("after_header") in (layout.UNIT, layout.PROGRAM_DROP_IN) for diff in diffs):
         reload_units(module)
-    module.exit_json(changed=True, diff=diffs, **results)
+    module.exit_json(changed=True, diff=diffs, version=digest)
 
 
 def unpack(module: AnsibleModule) -> None:

@@ -17,7 +17,7 @@ from ..engine.systemd_io import ask_agent
 from ..host import firewalls, ipvs_table
 from ..host.ipvs_table_io import read_table_text
 from ..host.real_server import LINKS
-from ..interfaces import InterfaceError, read_interfaces
+from ..interfaces import InterfaceError, Run, read_interfaces
 from ..paths import SEARCH_PATH
 from ..programs_io import ProgramResult, run_program
 from ..service_key import format_destination
@@ -84,7 +84,7 @@ def connections() -> dict[str, tuple[int, int]]:
 class DirectorState:
     """The current state of the director, and the commands that would change it to the new one."""
 
-    def __init__(self, run: service.Run, path: str, *, systemd: bool = True) -> None:
+    def __init__(self, run: Run, path: str, *, systemd: bool = True) -> None:
         self.path = path
         self.before = configuration.content(path)
         self.private = self.before is not None and configuration.is_private(path)
@@ -101,11 +101,11 @@ class DirectorState:
         """Whether the file differs from the one with this digest."""
         return self.before is None or configuration.digest(self.before) != digest
 
-    def orders(self, engine: str, digest: str, *, restart: bool, check_mode: bool) -> tuple[commands.Command, ...]:
+    def orders(self, engine: str, digest: str) -> tuple[commands.Command, ...]:
         """The arguments for systemctl that apply the file with this digest."""
         units = dict(self.units)
-        if check_mode and not units[engine].exists:
+        if not units[engine].exists:
             # In a normal run, an earlier task would have installed the engine.
             units[engine] = commands.Unit("loaded", "inactive", "disabled")
         fresh = self.differs(digest) or self.stale
-        return commands.plan_commands(units, engine, fresh, restart or self.outdated)
+        return commands.plan_commands(units, engine, fresh, self.outdated)

@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps impor
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     agent_only,
@@ -110,7 +111,7 @@ def all_needs(document: model.Document, host: str, inventory: Inventory) -> dict
         "modules": kernel.modules,
         "sysctls": kernel.sysctls,
         "firewall": firewall_needs.of_host(document, host, inventory),
-        "addresses": virtual_addresses(document),
+        "addresses": document.list_vips(),
         "announce": None if bird is None else digest(bird.encode()),
         "peer_key": effective.global_defs(document).peer_key == peer_link.MANAGED_KEY,
     }
@@ -173,12 +174,6 @@ def _choose_connection_sysctls(document: model.Document, engine: str, udp_marks:
     return sysctls
 
 
-def virtual_addresses(document: model.Document) -> list[str]:
-    """The addresses of all virtual routers."""
-    each = ((*one.virtual_ipaddress, *one.virtual_ipaddress_excluded) for one in document.vrrp_instances)
-    return list(dict.fromkeys(item.address for items in each for item in items))
-
-
 def masters(documents: Mapping[str, model.Document]) -> list[str]:
     """The directors that are master of at least one virtual router when all of them run, sorted.
 
@@ -206,9 +201,7 @@ def methods(virtual_server: model.VirtualServer) -> set[str]:
 
 def _forwarding(document: model.Document, virtual_server: model.VirtualServer) -> dict[str, str]:
     """The sysctls that enable IP forwarding for the address families of this service."""
-    families = {
-        endpoints.family_of(one.address) for one in endpoints.list_stated_endpoints(document, virtual_server, ())
-    }
+    families = {family_of(one.address) for one in endpoints.list_stated_endpoints(document, virtual_server, ())}
     families |= {family for _mark, family in endpoints.marks_of(document, virtual_server)}
     names = {4: "net.ipv4.ip_forward", 6: "net.ipv6.conf.all.forwarding"}
     return {names[family]: "1" for family in sorted(families)}
