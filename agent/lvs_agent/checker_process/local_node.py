@@ -64,7 +64,7 @@ def infer_states(document: model.Document, addresses: Mapping[str, set[str]]) ->
     """Find the masters by their VIPs. The table is set before the VRRP process starts, and gets packets at once."""
     states = {}
     for instance in document.vrrp_instances:
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+        for item in instance.all_addresses:
             interfaces = addresses.get(normalise_address(item.address), set())
             has_own_device = instance.use_vmac or instance.use_ipvlan or item.use_vmac
             if (item.dev or instance.interface) in interfaces or (has_own_device and interfaces - {"lo"}):
@@ -80,7 +80,7 @@ def list_idle_vips(document: model.Document, states: Mapping[str, str]) -> froze
     held: set[str] = set()
     for instance in document.vrrp_instances:
         is_held = instance.active_active or states.get(instance.name) == "MASTER"
-        for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+        for item in instance.all_addresses:
             (held if is_held else idle).add(normalise_address(item.address))
     return frozenset(idle - held)
 

@@ -45,7 +45,7 @@ def try_handshakes(key: ServiceKey, servers: Mapping[str, Destination], document
     }
     vips = {target["address"]}
     for instance in document.vrrp_instances:
-        vips.update(item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded))
+        vips.update(item.address for item in instance.all_addresses)
     links = host_io.read_links()
     paths = {name: make_path(Probe(target), server) for name, server in servers.items()}
     paths = {name: path for name, path in paths.items() if servers_io.may_ask(path, links)}

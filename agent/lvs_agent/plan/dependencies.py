@@ -37,7 +37,7 @@ class Vip(NamedTuple):
 
 def list_vips(instance: model.VrrpInstance) -> Iterator[Vip]:
     """List the VIPs of an instance, also those that are not in its adverts."""
-    for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+    for item in instance.all_addresses:
         address = _parse(item.address)
         if address is not None:
             network = _parse(f"{item.address}/{item.prefixlen}") or address

@@ -103,7 +103,7 @@ def _own(document: model.Document, block: model.VrrpInstance, used_names: set[st
             macs[family] = _mac(line.mac, vrid)
         places[base, 0] = Device(name, base, macs[family], group=group(line.group))
     elsewhere = effective.global_defs(document).vmac_addr_prefix or prefix
-    for item in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded):
+    for item in block.all_addresses:
         kind, on = 6 if ":" in item.address else 4, item.dev or base
         other = on != base or kind != family or line is None
         if other and (item.use_vmac or (block.use_vmac_addr and line is not None)) and (on, kind) not in places:

@@ -47,7 +47,7 @@ def plan_source(document: model.Document, block: model.VirtualServer, pool: mode
     nameservers = tuple((server.address, server.port or DNS_PORT) for server in pool.nameservers)
     vips = [service.key.address for service in kernel_services(document, block) if service.key.address]
     for instance in document.vrrp_instances:
-        vips += (item.address for item in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded))
+        vips += (item.address for item in instance.all_addresses)
     defaults = Source._field_defaults
     return Source(
         Query(pool.name, pool.record_type, ip_address(pool.address).version, nameservers),

@@ -23,7 +23,7 @@ def plan(document: model.Document) -> dict[bytes, FloatingIp]:
     for block in document.vrrp_instances:
         if not block.finish_timeout or block.reset_connections or block.active_active:
             continue
-        for item in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded):
+        for item in block.all_addresses:
             address, interface = ip_interface(item.address).ip, item.dev or block.interface or ""
             device = plan_devices.place(owned[block.name], item, interface)
             is_link_local = address.version == 6 and address.is_link_local

@@ -150,11 +150,7 @@ def _find_floating(document: model.Document, services: Services) -> frozenset[st
 
 
 def _list_vips(document: model.Document) -> list[str]:
-    return [
-        item.address.partition("/")[0]
-        for one in document.vrrp_instances
-        for item in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)
-    ]
+    return [item.address.partition("/")[0] for one in document.vrrp_instances for item in one.all_addresses]
 
 
 def _has_short_timers(document: model.Document, block: model.VrrpInstance) -> bool:

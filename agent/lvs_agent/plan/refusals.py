@@ -39,7 +39,7 @@ def plan(document: model.Document) -> Tables:
 def _list_floating(document: model.Document) -> Iterator[refusals.Port]:
     for instance in document.vrrp_instances:
         if instance.redispatch:
-            for vip in (*instance.virtual_ipaddress, *instance.virtual_ipaddress_excluded):
+            for vip in instance.all_addresses:
                 yield refusals.Port(vip.address)
 
 

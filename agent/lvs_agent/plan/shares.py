@@ -50,7 +50,7 @@ def plan(document: model.Document) -> tuple[SharedRouter, ...]:
 
 def _plan_router(document: model.Document, block: model.VrrpInstance) -> SharedRouter:
     interface = block.interface or ""
-    lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
+    lines = block.all_addresses
     addresses = tuple(dict.fromkeys(plan_address.address(line, interface) for line in lines))
     texts = tuple(str(ip_address(each.address)) for each in addresses)
     advert_int = effective.advert_int(document, block)

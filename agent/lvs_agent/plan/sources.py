@@ -40,7 +40,7 @@ def _place_vips(document: model.Document, blocks: Iterable[model.VrrpInstance]) 
     """Return the interfaces of each VIP: that of its network, and a macvlan on it."""
     vips, owned = {}, plan_devices.own(document)
     for block in blocks:
-        for item in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded):
+        for item in block.all_addresses:
             address, interface = ip_interface(item.address).ip, item.dev or block.interface or ""
             devices = {interface, plan_devices.place(owned[block.name], item, interface)}
             if not (address.version == 6 and address.is_link_local) and all(map(PLAIN_INTERFACE.match, devices)):

@@ -240,7 +240,7 @@ def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Place
     if any(getattr(check, "connect_ip", None) for check in block.checks):
         return NO_PLACES
     instances = _list_instances(document, block)
-    lines = [line for one in instances for line in (*one.virtual_ipaddress, *one.virtual_ipaddress_excluded)]
+    lines = [line for one in instances for line in one.all_addresses]
     port = block.client_port or 0
     # Statistics and the agents of databases have high ports. A wrong guess must not make all hosts fail closed.
     is_of_clients = not block.client_port_guessed or (block.yield_on_failure and port in _SYSTEM_PORTS)

@@ -187,7 +187,7 @@ def _carriers(block: model.VrrpInstance) -> tuple[str, ...]:
     with dont_track_primary.
     """
     own = "" if block.dont_track_primary else block.interface
-    devices = [line.dev for line in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded) if not line.no_track]
+    devices = [line.dev for line in block.all_addresses if not line.no_track]
     devices = [name for name in devices if name != block.interface]
     devices += (line.dev for line in block.virtual_routes if not line.no_track and line.dev != own)
     rules = (line for line in block.virtual_rules if not line.no_track)

@@ -339,7 +339,7 @@ def _ttls(block: model.VrrpInstance) -> Mapping[bytes, tuple[int, int]]:
 
 
 def _untracked(block: model.VrrpInstance, own: plan_devices.Own) -> frozenset[KernelObject]:
-    lines = (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
+    lines = block.all_addresses
     addresses = (plan_devices.place_address(own, line, block.interface or "") for line in lines if line.no_track)
     routes = (plan_routes.route(line) for line in block.virtual_routes if line.no_track)
     rules = (plan_routes.rule(line) for line in block.virtual_rules if line.no_track)

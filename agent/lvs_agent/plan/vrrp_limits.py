@@ -47,9 +47,7 @@ def unsupported(document: model.Document, path: str) -> list[Finding]:
 def _impossible(document: model.Document, block: model.VrrpInstance) -> Iterator[tuple[str, str]]:
     if not block.virtual_ipaddress and (block.virtual_ipaddress_excluded or block.no_virtual_ipaddress):
         yield WARNING, "an advert without addresses is refused by every RFC 9568 router (5.2.5), not by this agent"
-    if not block.interface and any(
-        not each.dev for each in (*block.virtual_ipaddress, *block.virtual_ipaddress_excluded)
-    ):
+    if not block.interface and any(not each.dev for each in block.all_addresses):
         yield ERROR, "without `interface` every address needs its `dev`"
     if block.auth_hmac:
         try:
