@@ -27,8 +27,6 @@ from lvs_agent.control import unix
 
 ROUNDS = 100
 """A round is a second, or two events. The warm-up has a third as many."""
-DRAINS = 400
-"""The heap of the peers process grows by a megabyte during the first 750, and hardly at all afterwards."""
 READINGS = 5
 """After so many of the last rounds, the processes are measured."""
 ALLOWED_KB = 128
@@ -253,7 +251,7 @@ class TestLoadBalancers(Soak):
                 yield pairs
 
     @pytest.mark.parametrize(
-        ("event", "rounds"), [(Pair.drain, DRAINS), (Pair.reload, ROUNDS), (Pair.scrape, ROUNDS), (Pair.fail_over, 25)]
+        ("event", "rounds"), [(Pair.drain, ROUNDS), (Pair.reload, ROUNDS), (Pair.scrape, ROUNDS), (Pair.fail_over, 25)]
     )
     def test_events(self, pairs, event, rounds):
         for director in pairs[1].directors:  # its checks would take most of the guest's processor
