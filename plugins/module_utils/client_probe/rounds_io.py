@@ -30,10 +30,12 @@ if TYPE_CHECKING:
 FIRST_TIMEOUT, TIMEOUT_OF_RETRY, MAX_TIMEOUT = 1.0, 4.0, 15.0
 """Seconds for one request. A retry waits as long as the service's check, within these bounds."""
 RETRANSMIT_INTERVAL, POLL_INTERVAL = 0.5, 0.02
-RETRY_SPACING, LIMITED_SPACING = 0.15, 1.15
-"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status.
-The sender's health checks use up a part of each second at such a limit. With the second value, three requests to one of
-two or three servers fall into both halves of that second."""
+RETRY_SPACING, LIMITED_SPACING = 0.15, 1.1
+"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status."""
+SWEEP = 10
+"""The further requests, at RETRY_SPACING, if a whole slow retry got status 503. The sender's own health checks may use
+up nginx's limit for a part of each second, which slow requests can meet every time. These cover a whole second, and
+nginx does not count those that it rejects."""
 REMOVAL_TIME = 15.0
 """Seconds that the master's health checks get to take out a server that has just failed."""
 BATCH_SIZE = 32
@@ -159,7 +161,7 @@ def _plan_retry(target: Target, failed: Measurement) -> _Series:
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
     if symptom.may_be_rate_limit and (failed["served"] or target["request"].get("is_guess")):
-        series.spacing = LIMITED_SPACING
+        series.spacing, series.may_sweep = LIMITED_SPACING, True
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:
         series.spacing = RETRY_SPACING
@@ -185,6 +187,7 @@ class _Series:
     has_failed_to_connect: bool = False
     """Whether the previous round failed without a connection. Only then does a handshake show a working server."""
     spacing: float = 0.0
+    may_sweep: bool = False
     next_start: float = 0.0
     source: str = ""
     outcomes: list[Outcome] = field(default_factory=list)
@@ -198,6 +201,8 @@ class _Series:
     def advance(self, transport: Transport, now: float) -> bool:
         """End and begin requests. Return whether any is open or still to be sent."""
         self.requests = [request for request in self.requests if self._follow(request, now)]
+        if self.may_sweep and not (self.requests or self.unsent) and all(one.status == 503 for one in self.outcomes):
+            self.may_sweep, self.unsent, self.spacing, self.next_start = False, SWEEP, RETRY_SPACING, now
         while self.unsent and len(self.requests) < self.target["parallel"] and now >= self.next_start:
             if self._gives_way(now):
                 break

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
 
@@ -37,10 +39,10 @@ class Server:
         pass
 
 
-def measure(monkeypatch, server, extra):
+def measure(monkeypatch, server, extra, **changes):
     monkeypatch.setattr(rounds_io, "time", server)
     (target,) = plan(with_check("HTTP_GET {;url {;path /health;};}", extra=extra))
-    return rounds_io.measure([target], lambda *_round: server, rounds_io.Patience())[0]
+    return rounds_io.measure([{**target, **changes}], lambda *_round: server, rounds_io.Patience())[0]
 
 
 @pytest.mark.parametrize("extra", ["", "@lvs_agent fail_open"])
@@ -63,3 +65,19 @@ def test_the_front_page_is_requested_in_place_of_a_health_page(monkeypatch, heal
 def test_a_limit_that_a_check_has_just_used_up_lets_a_repeated_request_pass(monkeypatch):
     server = Server(lambda _path: 503 if server.now % 1 < 0.05 else 200)
     assert measure(monkeypatch, server, "")["served"]
+
+
+@pytest.mark.parametrize(("servers", "count"), [(1, 1), (2, 2), (2, 6), (3, 3)])
+def test_a_request_gets_through_a_limit_that_checks_use_up_for_half_of_each_second(monkeypatch, servers, count):
+    for checked_at in itertools.product([0, 0.2, 0.4, 0.6, 0.8], repeat=servers):
+        turns = itertools.cycle(checked_at)
+        server = Server(None)
+        server.respond = lambda _path, server=server, turns=turns: 503 if (server.now - next(turns)) % 1 < 0.5 else 200
+        assert measure(monkeypatch, server, "", count=count)["served"], checked_at
+
+
+def test_a_site_that_is_unavailable_gets_a_bounded_number_of_requests(monkeypatch):
+    server = Server(lambda _path: 503)
+    measurement = measure(monkeypatch, server, "", count=2)
+    assert (measurement["served"], measurement["status"], len(server.paths)) == (0, 503, 14)
+    assert server.now < 6
