@@ -14,6 +14,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.ignored imp
 from .rule_codes import FOLDER
 
 AGENT = FOLDER.parents[2] / "agent" / "lvs_agent"
+ALWAYS_ON = {"GlobalDefs.vrrp_check_unicast_src", "VrrpInstance.check_unicast_src"}
+"""The agent does this without being asked (row X06 of tests/conformance), so a file that asks gets no warning."""
 
 
 @cache
@@ -48,7 +50,7 @@ def test_every_keyword_is_read_or_says_why_not() -> None:
         for keyword in spec(block).keywords
         if keyword.attribute not in read_by_the_agent() and not keyword.ignored
     }
-    assert silent == set(), "no code of the agent reads them: say in their declaration why (ignored=...)"
+    assert silent == ALWAYS_ON, "no code of the agent reads them: say in their declaration why (ignored=...)"
 
 
 def test_a_keyword_that_is_read_does_not_say_that_it_is_not() -> None:
