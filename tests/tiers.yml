@@ -159,7 +159,7 @@ parts:
     title: sabotage and harmful changes, judged by a client
     paths: [tests/lab/verdict]
     lane: hosts
-    alone: [test_false_alarms.py, test_sabotage_with_clients.py]  # A late response is an alarm.
+    alone: [test_false_alarms.py, test_sabotage_status.py, test_sabotage_with_clients.py]  # A late response is an alarm.
     needs: [hosts]
     setup: [image]
     prints_measurements: true

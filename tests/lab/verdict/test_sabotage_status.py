@@ -94,5 +94,6 @@ def test_status_is_critical_for_each_outage_that_the_backup_can_see(trials, name
         assert statuses == [2, 2]
         assert all("[not-served]" in check.stdout for check in trial.checks)
     else:
-        assert statuses[0] == 0
+        is_backup_unable = name == "harmless-forwarding-of-the-backup"
+        assert (statuses[0], "[no-backup]" in trial.checks[0].stdout) == (int(is_backup_unable), is_backup_unable)
         assert "[not-served]" not in trial.checks[1].stdout
