@@ -9,9 +9,8 @@ security_fixes:
     name server the lookups of ``dns_pool`` with chains of pointers (CVE-2026-114605 of dnspython).
 bugfixes:
   - >-
-    agent - All processes collect their garbage. The process of the peer link grew by up to 300 MB a day while the other
-    director was stopped.
-  - agent - Frequent requests no longer make it grow, because a cancelled time limit is freed before its time.
+    agent - The process of the peer link no longer grows. It grew by up to 300 MB a day while the other
+    director was stopped. Frequent requests no longer make the agent grow either.
   - agent - ``fmt`` and ``convert --to yaml`` need time in proportion to the size of the file.
   - short form - A ``port`` with more than 10,000 ports is refused at once, in ``services`` and in ``track``.
   - agent - ``mark-shared`` is also reported if the first server of the other service is of another family and uses TUN.

@@ -6,7 +6,7 @@ breaking_changes:
     pair. Otherwise it does not fail over by itself. The play warns with ``pair-or-replica`` until ``same_data`` is true or false.
   - >-
     one_primary, MySQL and MariaDB - With that grant, a server that replicates from another gets no clients. End a promotion with
-    ``RESET REPLICA ALL``. A member of Group Replication fails its check outside its group.
+    ``RESET REPLICA ALL``. A member of Group Replication now fails its check outside its group.
   - >-
     one_primary - A former primary gets no clients until it has been a replica, however long its successor is away, and ``status`` reports
     ``primary-unknown``. If your servers share their storage, write ``same_data: true``. On a floating IP such a host is in FAULT, and the
@@ -25,6 +25,7 @@ bugfixes:
   - >-
     one_primary - A promoted PostgreSQL or Redis gets the clients at once. After ``SENTINEL FAILOVER``, the former primary got the writes of
     ten more seconds, and discarded them.
+  - one_primary - A member of Group Replication that had restarted outside its group could get the writes.
   - one_primary - A Galera donor gives way to a synced node, and a returning node makes no second writer.
   - REDIS_CHECK - The primaries of Redis Cluster do not raise ``two-primaries``.
   - MYSQL_CHECK - The advice for error 1129 works on MySQL 8.4, and Group Replication needs no grant.

@@ -6,6 +6,3 @@ breaking_changes:
 bugfixes:
   - >-
     check - A URL in ``virtualhost`` now gets a warning, and so does a tracked process whose weight is too small for a failover.
-  - >-
-    agent, floating IP - A restart of systemd-networkd, as by ``netplan apply``, no longer deletes the rule by which a former
-    master finishes its connections. They still end if networkd also removes the host's own address for a moment.
