@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -32,10 +33,19 @@ def root(request, tmp_path_factory):
     subprocess.run(["unshare", "--mount", "--propagation", "private", *build, request.param, folder], check=True)
     for path in MIRROR_SETTINGS:
         shutil.copy(path, folder / path[1:])
+    add_python(folder)
     subprocess.run(["git", "clone", "-q", pages.ROOT, folder / "srv" / "checkout"], check=True)
     run(folder, "apt-get -q update; apt-get -q -y install --no-install-recommends make")
     yield folder
     shutil.rmtree(folder)
+
+
+def add_python(root):
+    """The README requires a newer Python than Debian's. Copy this test's, and link it where pyenv would have it."""
+    shutil.copytree(sys.base_prefix, root / sys.base_prefix[1:], symlinks=True, dirs_exist_ok=True)
+    versions = root / "root/.pyenv/versions"
+    versions.mkdir(parents=True, exist_ok=True)
+    (versions / f"3.{sys.version_info.minor}").symlink_to(sys.base_prefix)
 
 
 def run(root, commands):
@@ -107,7 +117,7 @@ def test_the_install_gives_the_collection_and_the_agent(root):
 
 
 def test_make_test_passes(root):
-    """With Debian's own Python, the ansible-core that it allows, and no program that `tools/setup` does not bring."""
+    """With no program but Python and those that `tools/setup` brings."""
     (command,) = [line for line in pages.commands(README) if line.startswith("make test")]
     begin = time.monotonic()
     output = run(root, command)

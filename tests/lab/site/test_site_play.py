@@ -75,6 +75,16 @@ def before(cluster):
     return {name: state(cluster, name) for name in cluster.hosts}
 
 
+@pytest.fixture(scope="module")
+def installed(cluster):
+    """Set the cluster up for the tests of `make soak`, which run without the test of the first play."""
+    if not masters(cluster):
+        play = Play(cluster, persistence_timeout=0)
+        assert play.good, play.output
+        assert wait(lambda: masters(cluster) == ["d1"] and serves(cluster), SETTLED, 0.5) is not None
+        assert wait(lambda: table(cluster, "d1") == table(cluster, "d2"), SETTLED, 0.5) is not None
+
+
 def state(cluster, name):
     return cluster.ssh(name, STATE).stdout.splitlines()
 
@@ -155,7 +165,7 @@ def test_the_second_play_changes_nothing(cluster):
     assert re.search(r"measured from d2: (\d+) of \1 handshakes completed", play.output)
 
 
-def test_a_mistake_keeps_the_cluster_as_it_is(cluster):
+def test_a_mistake_keeps_the_cluster_as_it_is(cluster, installed):
     present = {name: state(cluster, name) for name in cluster.hosts}
     play = Play(cluster, director_config=CONFIG.replace("weight 1", "weight many"))
     assert not play.good
@@ -163,7 +173,7 @@ def test_a_mistake_keeps_the_cluster_as_it_is(cluster):
     assert differences(cluster, present) == {}
 
 
-def test_a_check_that_fails_is_taken_back_by_the_backup_itself(cluster):
+def test_a_check_that_fails_is_taken_back_by_the_backup_itself(cluster, installed):
     """The rest of such changes, under load, is in test_safe_change.py (make safe)."""
     present = {
         name: (table(cluster, name), cluster.ssh(name, "cat /etc/keepalived/keepalived.conf").stdout)
@@ -202,7 +212,7 @@ def test_a_play_that_ended_before_the_reload_is_made_good(cluster):
     assert wait(lambda: "-p 78" in table(cluster, "d1"), SETTLED, 0.2) is not None
 
 
-def test_who_holds_the_address_now_is_changed_last(cluster):
+def test_who_holds_the_address_now_is_changed_last(cluster, installed):
     cluster.ssh("d2", "lvs-agent takeover --for 300")
     assert wait(lambda: masters(cluster) == ["d2"], SETTLED, 0.2) is not None
     play = Play(cluster, persistence_timeout=79)
@@ -214,7 +224,7 @@ def test_who_holds_the_address_now_is_changed_last(cluster):
     assert Play(cluster, persistence_timeout=78).good
 
 
-def test_another_engine_runs_the_same_file(cluster):
+def test_another_engine_runs_the_same_file(cluster, installed):
     play = Play(cluster, "--limit", "d2", director_engine="keepalived", persistence_timeout=78)
     assert play.good, play.output
     assert engines(cluster, "d2") == ["inactive", "active"]
