@@ -76,7 +76,7 @@ def before(cluster):
 
 
 @pytest.fixture(scope="module")
-def installed(cluster):
+def installed(cluster, before):
     """Set the cluster up for the tests of `make soak`, which run without the test of the first play."""
     if not masters(cluster):
         play = Play(cluster, persistence_timeout=0)
@@ -267,8 +267,11 @@ def test_absent_puts_every_host_back(cluster, before):
 
 
 @pytest.fixture(scope="module")
-def user(cluster, tmp_path_factory):
+def user(cluster, before, tmp_path_factory):
     """Somebody who has the quick start's page and nothing else; the archive is the one that Galaxy would have."""
+    if masters(cluster):  # `make soak` runs without the test that uninstalls
+        play = Play(cluster, director_state="absent", real_server_state="absent")
+        assert play.good, play.output
     home = tmp_path_factory.mktemp("user")
     user = pages.User(cluster, home)
     user.paste(pages.QUICK_START)
