@@ -36,7 +36,8 @@ FULL = 256 * 1024
 """The number of unsent bytes above which a stream is `full`, so that senders pause."""
 STALLED = "it sent nothing in time, although its port is open"
 REFUSED = os.strerror(errno.ECONNREFUSED)
-_CHUNK = 256 * 1024
+_CHUNK = 64 * 1024
+"""Python allocates this for each read. Larger blocks seldom fit a gap of the heap, which then grows for hours."""
 
 
 class Stream:
