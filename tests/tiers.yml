@@ -40,7 +40,7 @@ parts:
     setup: [venv216]
   scenarios:
     title: simulations
-    paths: [tests/scenarios, tests/scenarios/test_lease.py, tests/scenarios/test_able_master.py]
+    paths: [tests/scenarios, tests/scenarios/test_cluster.py, tests/scenarios/test_lease.py, tests/scenarios/test_able_master.py]
     lane: background
   unit39:
     title: unit tests and simulations on Python 3.9
@@ -131,7 +131,7 @@ parts:
     title: a storm of failing checks, every limit, drains, alerts
     paths: [tests/lab/pools]
     lane: timed
-    alone: [test_check_storm.py, test_every_limit.py]
+    alone: [test_check_storm.py]
   readme:
     title: the README's commands on a fresh Debian 12 and 13
     paths: [tests/lab/plays/test_readme.py]
@@ -170,24 +170,40 @@ parts:
 fast_kernel:
   tests/lab/agent/test_agent_life.py: true
   tests/lab/agent/test_agent_restart.py: true
+  tests/lab/agent/test_mastership.py: true
   tests/lab/agent/test_offered_status.py: true
   tests/lab/agent/test_one_engine.py: true
+  tests/lab/checks/test_checker_follows.py: true
   tests/lab/checks/test_checker_starts.py: true
   tests/lab/checks/test_checker_tables.py: true
+  tests/lab/checks/test_checker_times.py: true
+  tests/lab/checks/test_checks_real.py: true
   tests/lab/checks/test_data_path_kernel.py: true
   tests/lab/checks/test_drain_kernel.py: true
+  tests/lab/checks/test_prepared_table_kernel.py: true
   tests/lab/checks/test_served_tunnels.py: true
   tests/lab/drills: true
   tests/lab/firewalls: true
   tests/lab/floating: true
   tests/lab/ipvs/test_checker_kernel.py: true
+  tests/lab/ipvs/test_cut_back_end.py: true
+  tests/lab/ipvs/test_dead_server.py: true
   tests/lab/ipvs/test_fault_matrix.py: true
   tests/lab/ipvs/test_forwarding_paths.py: true
   tests/lab/ipvs/test_local_nodes.py: true
+  tests/lab/ipvs/test_measuring.py: true
+  tests/lab/ipvs/test_paused_master.py: true
+  tests/lab/ipvs/test_probe_examples.py: true
+  tests/lab/ipvs/test_service_types.py: true
+  tests/lab/ipvs/test_shared_drains_kernel.py: true
   tests/lab/ipvs/test_sharing_rules.py: true
   tests/lab/ipvs/test_stranded_clients.py: true
+  tests/lab/ipvs/test_sync_daemon.py: true
   tests/lab/ipvs/test_unloaded_module.py: true
   tests/lab/ipvs/test_weights_and_backups.py: true
+  tests/lab/monitoring/test_page_browser.py: true
+  tests/lab/monitoring/test_page_picture.py: true
+  tests/lab/monitoring/test_watched_services.py: true
   tests/lab/packages: true
   tests/lab/plays: true
   tests/lab/plays/test_lasting.py: false  # these two compare Debian 12 and 13
@@ -195,6 +211,7 @@ fast_kernel:
   tests/lab/plays/test_readme.py: false  # as a new user
   tests/lab/pools: true
   tests/lab/safe: true
+  tests/lab/sandbox/test_sandbox_clusters.py: true
   tests/lab/shipped: true
   tests/lab/transaction: true
   tests/lab/verdict/test_harmful_changes.py: true
@@ -216,11 +233,10 @@ fast_kernel:
 tiers:
   tests/unit: quick
   tests/unit/change/test_sequences.py:
-    test_every_sequence_keeps_the_invariants: all
+    test_every_sequence_keeps_the_invariants: soak
     test_every_sequence_keeps_the_invariants[0-*]: ci
-    test_every_sequence_keeps_the_invariants[1500-*]: soak
     test_the_sequences_find_a_fault_that_is_put_back: ci
-  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[60]": ci, "test_*[100]": ci, "test_*[2000]": all, "test_*[1000]": all}
+  tests/unit/change/test_slips.py: {"test_no_slip_*": ci, "test_*[60]": ci, "test_*[100]": ci, "test_*[2000]": soak, "test_*[1000]": soak}
   tests/unit/cli/test_exit_statuses.py: {test_a_closed_pipe_is_silent: ci}
   tests/unit/cli/test_file_commands.py: {test_a_full_disk_is_reported_in_one_line: ci}
   tests/unit/cli/test_findings.py: {test_check_a_reload_and_the_roles_give_one_verdict: ci}
@@ -263,7 +279,8 @@ tiers:
   tests/scenarios/test_best_host.py:
     "*": ci
     test_a_fault_of_all_hosts_is_critical: quick
-    test_after_random_faults_*: all
+    test_after_random_faults_*: soak
+    test_after_random_faults_*[?-*: all
     test_after_random_faults_*[0-*: ci
   tests/scenarios/test_degraded.py: ci
   tests/scenarios/test_floating_units.py: {"*": ci, test_a_fault_of_all_*: all, test_a_death_*: all, "test_a_death_*[0-plain]": ci}
@@ -273,6 +290,7 @@ tiers:
     "*": all
     test_a_schedule_that_revealed_a_fault: ci
     test_a_defect_is_found: ci
+    test_no_guarantee_is_broken[???]: soak
     test_no_guarantee_is_broken[?]: ci
     test_no_guarantee_is_broken[0]: quick
     test_no_guarantee_is_broken[2]: quick
@@ -316,6 +334,11 @@ tiers:
   tests/playbooks/test_change_plays.py:
     "*": all
     "*oldest]": soak
+    test_four_and_twelve_*: soak
+    "test_a_rejection_*[harms-*": soak
+    "test_a_change_of_the_firewall_*[variables1]": soak
+    "test_requests_watch_*[rollback*": soak
+    test_a_director_without_its_facts_is_skipped: soak
     test_one_cluster_is_changed_and_rolled_back_*[oldest]: all
     test_an_unchanged_play_is_short: ci
     test_one_cluster_is_changed_and_rolled_back_*[newest]: ci
@@ -324,12 +347,12 @@ tiers:
   tests/playbooks/test_delegation.py: {"*[oldest]": all}
   tests/playbooks/test_group_vars_schema.py: {test_any_document_is_accepted: ci}
   tests/playbooks/test_hosts_by_name.py: {"*": all, "test_dead_hosts_*[newest]": ci}
-  tests/playbooks/test_maintain.py: {"*": all, "test_failing_tasks_*[newest]": ci}
-  tests/playbooks/test_maintain_servers.py: all
+  tests/playbooks/test_maintain.py: {"*": all, "*[oldest]": soak, "test_failing_tasks_*[oldest]": all, "test_failing_tasks_*[newest]": ci}
+  tests/playbooks/test_maintain_servers.py: {"*": all, "*[1-False]": soak, "*[2-True]": soak, "test_the_playbook_drain_*[oldest]": soak}
   tests/playbooks/test_peer_key.py: {"*[oldest]": all}
-  tests/playbooks/test_repositories.py: {"*[oldest*": all}
+  tests/playbooks/test_repositories.py: {"*[oldest*": all, "test_a_layout_*[oldest*": soak, "*[oldest-nested]": all}
   tests/playbooks/test_variable_values.py: {"*[oldest]": all}
-  tests/playbooks/test_short_form_check.py: {"*[oldest]": all, test_an_error_shows_no_password*: all}
+  tests/playbooks/test_short_form_check.py: {"*[oldest]": soak, test_an_error_shows_no_password*: all}
   tests/playbooks/test_variable_places.py: {"*[oldest*": all}
   tests/runner: ci
   tests/runner/test_jobs.py: quick
@@ -365,7 +388,7 @@ tiers:
   tests/lab/ipvs/test_connections_kept.py: {"*": all, test_nobody_is_lost: quick}
   tests/lab/ipvs/test_convert_table.py: all
   tests/lab/ipvs/test_cut_back_end.py: all
-  tests/lab/ipvs/test_dead_server.py: all
+  tests/lab/ipvs/test_dead_server.py: {"*": all, test_without_redispatch_*: soak}
   tests/lab/ipvs/test_fault_matrix.py: {test_without_multicast_*: all}
   tests/lab/ipvs/test_forwarding_paths.py: {"*TUN*": all}
   tests/lab/ipvs/test_guard_iptables.py: all
@@ -373,13 +396,13 @@ tiers:
   tests/lab/ipvs/test_ipvs_sync.py: {test_a_master_relays_*: all, test_the_socket_of_*: all}
   tests/lab/ipvs/test_large_pool.py: all
   tests/lab/ipvs/test_paused_master.py: {"*": soak, "test_the_agent_*[DR]": all, test_the_rules_*: all}
-  tests/lab/ipvs/test_measuring.py: all
+  tests/lab/ipvs/test_measuring.py: {"*": all, test_servers_that_serve_only_clients_*: soak}
   tests/lab/ipvs/test_late_servers.py: all
-  tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci}
-  tests/lab/ipvs/test_postgresql.py: {"*": soak, "*[DR-power cut]": all}
+  tests/lab/ipvs/test_local_nodes.py: {"*": all, "*[plain]": ci, "*[bypassed]": ci, test_the_notify_scripts_*: soak, "*[VIP on lo]": all}
+  tests/lab/ipvs/test_postgresql.py: soak
   tests/lab/ipvs/test_probe_examples.py: all
   tests/lab/ipvs/test_servers_with_errors.py: {"*": soak, "*[DR]": all}
-  tests/lab/ipvs/test_service_types.py: all
+  tests/lab/ipvs/test_service_types.py: {"*": all, "*[agent-http dns postgresql]": soak}
   tests/lab/ipvs/test_shared_drains_kernel.py: all
   tests/lab/ipvs/test_sharing_connections.py: all
   tests/lab/ipvs/test_simulate.py: all
@@ -390,7 +413,14 @@ tiers:
 
   tests/lab/modules/test_director_announce.py: all
   tests/lab/modules/test_drill_fault.py: quick
-  tests/lab/modules/test_drill_proof.py: all
+  tests/lab/modules/test_drill_proof.py:
+    "*": all
+    "*-outside drill_window]": soak
+    "*-at least two directors]": soak
+    "*[variables5-*": all
+    "*[variables6-*": all
+    "*[variables11-*": all
+    "*[variables12-*": all
   tests/lab/modules/test_keepalived_config.py:
     "*": all
     test_a_file_that_was_there_before_comes_back: ci
@@ -408,6 +438,12 @@ tiers:
     "*": all
     test_the_first_play_makes_a_cluster_that_serves: quick
     test_the_second_play_changes_nothing: quick
+    test_a_mistake_keeps_*: soak
+    test_a_check_that_fails_*: soak
+    test_who_holds_*: soak
+    test_another_engine_*: soak
+    test_the_quick_start_*: soak
+    test_a_git_repository_*: soak
   tests/lab/transaction/test_transaction.py:
     test_an_edit_by_hand_is_shown_and_can_be_restored: all
     test_a_rerun_after_an_interruption_ends_on_one_revision: all
@@ -432,12 +468,10 @@ tiers:
 
   tests/lab/announce: all
   tests/lab/agent/test_other_programs.py: {"*": ci, "test_dont_release_ipvs_*": all}
-  tests/lab/chaos: all
   tests/lab/commands: all
   tests/lab/drills: all
   tests/lab/firewalls: all
   tests/lab/floating: all
-  tests/lab/interop: all
   tests/lab/monitoring: all
   tests/lab/neutron: all
   tests/lab/patroni: all
@@ -451,85 +485,86 @@ tiers:
   tests/lab/verdict: all
   tests/lab/versions: all
 
-  # tests/README.md says which tests show the same as these.
+  # tests/README.md says what the other tiers show of these.
   tests/lab/agent/test_growth.py: soak
   tests/lab/announce/test_classic_pair.py: soak
-  tests/lab/chaos/test_chaos.py: {"*": soak, "*-1-*": all}  # the first round of each site
+  tests/lab/announce/test_site_announce.py: soak
+  tests/lab/chaos: soak
   tests/lab/commands/test_every_command.py: {"*[ledger]": soak}
   tests/lab/downloads: soak
-  tests/lab/drills/test_drill.py:
-    test_scenario: soak
-    test_scenario[agent-standby]: all
-    test_scenario[agent-kill]: all
-    test_scenario[agent-partition]: all
-    test_a_broken_limit_*: soak
-    test_not_begun: soak
+  tests/lab/drills/test_drill.py: soak
   tests/lab/drills/test_game_day.py: {test_the_controller_is_killed_*: soak}
   tests/lab/drills/test_healthy.py: soak
   tests/lab/drills/test_incident_hosts.py: soak
-  tests/lab/firewalls/test_firewalls.py: {"*[firewalld1]": soak}
+  tests/lab/drills/test_incident_log.py: {"*[keepalived]": soak}
+  tests/lab/firewalls/test_firewalls.py: {"*": soak, "*[firewalld2]": all}
   tests/lab/firewalls/test_pages_snat_and_ports.py: {"*[managed]": soak}
+  tests/lab/floating/test_maintenance_under_load.py: soak
+  tests/lab/floating/test_page_floating_address.py: {test_molecule_*: soak}
   tests/lab/floating/test_page_one_host.py: {"*": soak, "test_a_recipe_*[postfix]": all}
+  tests/lab/floating/test_page_postgresql.py: soak
   tests/lab/floating/test_recipe_soak.py: soak
-  tests/lab/floating/test_recipe_times.py: {test_the_other_host_answers_sooner_*: soak, "*[haproxy]": soak}
+  tests/lab/floating/test_recipe_times.py: soak
   tests/lab/floating/test_soak_on_hosts.py: soak
-  tests/lab/monitoring/test_dumps_of_files.py:
-    "*": soak
-    "*[state-master]": all
-    "*[ipv6]": all
-    "*[unicast-ttl]": all
-    "*[routes]": all
-    "*[group]": all
-    "*[script-weight]": all
-    "*[file-weight]": all
-    "*[bfd]": all
-    "*[notify]": all
-    "*[http-check]": all
-    "*[quorum]": all
+  tests/lab/interop: soak
+  tests/lab/monitoring/test_dumps_of_files.py: {"*": soak, "*[state-master]": all, "*[ipv6]": all, "*[group]": all, "*[script-weight]": all}
+  tests/lab/monitoring/test_page_at_scale.py: soak
   tests/lab/patroni/test_patroni.py: {test_a_switchover_*: soak, "*[first]": all}
+  tests/lab/plays/test_derived_network.py: soak
   tests/lab/plays/test_install_from_git.py: soak
   tests/lab/plays/test_installed_package.py: {"*[checkout]": soak}
   tests/lab/plays/test_method_pairs.py: soak
-  tests/lab/plays/test_page_molecule.py: {test_your_own_hosts_*: soak}
-  tests/lab/plays/test_plays.py: {"*-agent]": soak}
-  tests/lab/plays/test_readme.py: {"*[bookworm]": soak}
+  tests/lab/plays/test_move_to_short_form.py: soak
+  tests/lab/plays/test_network_manager.py: soak
+  tests/lab/plays/test_page_backup_pool.py: soak
+  tests/lab/plays/test_page_molecule.py: soak
+  tests/lab/plays/test_pages.py: {"*": soak, test_the_file_of_a_role_*: all, test_a_keepalived_conf_that_serves_*: all}
+  tests/lab/plays/test_pages_real_servers.py: soak
+  tests/lab/plays/test_plays.py: soak
+  tests/lab/plays/test_readme.py: {"*": soak, "test_the_demo_*[trixie]": all, "test_the_install_*[trixie]": all}
   tests/lab/plays/test_shorter_timers.py: soak
-  tests/lab/plays/test_switch.py: {test_ldirectord_alone_*: soak}
-  tests/lab/plays/test_two_hosts.py: {"*[keepalived]": soak}
+  tests/lab/plays/test_switch.py: {"*": soak, test_a_table_of_ipvsadm_*: all}
+  tests/lab/plays/test_two_hosts.py: soak
+  tests/lab/pools/test_alerts.py: {test_both_tell_the_same: soak}
+  tests/lab/pools/test_dns_pool.py: {"*[wrr]": soak}
   tests/lab/pools/test_dns_rotation.py: soak
+  tests/lab/pools/test_every_limit.py: {"test_the_parent[10-*time without a request*": soak}
+  tests/lab/pools/test_limits_incident.py: {"test_*_on_the_controller": soak}
+  tests/lab/pools/test_real_server_state.py: {test_the_modules_take_a_name: soak, test_an_agent_keeps_it_in_maintenance_*: soak}
   tests/lab/safe/test_busy_pair.py: soak
-  tests/lab/safe/test_change_matrix.py: {"*": soak, "*agent-link]": all}
+  tests/lab/safe/test_change_matrix.py: soak
+  tests/lab/safe/test_first_install.py: {"*": soak, "test_if_one_director_rejects_*[d1]": all}
   tests/lab/safe/test_hand_over.py: soak
-  tests/lab/safe/test_interruption_matrix.py:
-    test_the_controller_ends: soak
-    test_the_controller_ends[kill-backup is held]: all
-    test_a_director_loses_power: soak
-    test_a_director_loses_power[d1-holder watches]: all
-  tests/lab/safe/test_put_back.py: {"*[keepalived]": soak}
-  tests/lab/safe/test_removed_server.py: {test_the_play_says_*: soak}
+  tests/lab/safe/test_interruption_matrix.py: soak
+  tests/lab/safe/test_missed_drains.py: soak
+  tests/lab/safe/test_put_back.py: soak
+  tests/lab/safe/test_removed_server.py: {"*": soak, test_the_server_keeps_*: all}
   tests/lab/safe/test_safe_change.py:
-    test_a_real_server_leaves_*: soak
-    "*keepalived]": soak
-    "*test_upgrade_to_the_engine[agent]": soak
-    "*test_upgrade_to_the_engine[keepalived]": all
-    "*test_a_server_is_drained_*": soak
-    "*test_a_good_change_*": soak
-    "*[syntax-*": soak
-    "*[cluster rule-*": soak
-  tests/lab/safe/test_three_directors.py: {"*[keepalived]": soak}
-  tests/lab/sandbox/test_sandbox_clusters.py:
     "*": soak
-    "*[readme-*": all
-    test_the_example_of_*: all
-    test_tunnels_*: all
-    "*[mistype_the_address]": all
-    "*[forbid_forwarding_on_the_backup]": all
-  tests/lab/shipped/test_acknowledged_rows.py: {"*[Mariadb]": soak, "*[MysqlWithoutGrant]": soak, "*[MysqlPair]": soak}
+    "*test_a_controller_that_is_killed_*[agent]": all
+    "*test_a_guard_that_is_killed_*[agent]": all
+    "*test_what_nobody_took_back_*[agent]": all
+    "*test_a_power_cut_*[agent]": all
+  tests/lab/safe/test_three_directors.py: soak
+  tests/lab/safe/test_two_clusters.py: soak
+  tests/lab/sandbox/test_sandbox_clusters.py: {"*": soak, "*[readme-*": all}
+  tests/lab/shipped/test_acknowledged_rows.py: {"*": soak, "*[Postgresql]": all, "*[Mysql]": all, "*[Redis]": all}
   tests/lab/shipped/test_database_services.py: {"*": soak, "*[Valkey]": all}
   tests/lab/shipped/test_tracked_databases.py: soak
-  tests/lab/shipped/test_web_dns_and_ssh.py: {"*[Dnsmasq]": soak, "*[Caddy]": soak, "*[NginxTls]": soak}
+  tests/lab/shipped/test_web_dns_and_ssh.py:
+    "*": soak
+    "*[Unbound]": all
+    "*[CaddyTls]": all
+    "*[Openssh]": all
+    "*[NginxTls-*": all
+    "*-does not speak TLS]": all
   tests/lab/ufw: soak
-  tests/lab/verdict/test_harmful_changes.py: {"test_the_probe_*[timed]": soak}
+  tests/lab/verdict/test_harmful_changes.py:
+    "*": soak
+    test_a_typo_never_reaches_the_master[port-with-a-passing-check]: all
+    test_the_failing_master_*[*no-way-back*]: all
+    test_an_accepted_regression_*: all
+    test_keepalived_*: all
   tests/lab/verdict/test_sabotage.py:
     "*": soak
     "*[prerouting-DR]": all
@@ -537,5 +572,11 @@ tiers:
     "*[server-rule-IPv6-TUN]": all
     "*[master-drops-the-clients]": all
     "*[harmless-only-clients-are-admitted]": all
+  tests/lab/verdict/test_sabotage_status.py:
+    "*": soak
+    "*[prerouting-DR]": all
+    "*[server-lacks-the-VIP-DR]": all
+    "*[forwarding-of-one-interface-NAT]": all
+    "*[harmless-only-clients-are-admitted]": all
   tests/lab/verdict/test_sabotage_with_clients.py: soak
-  tests/lab/verdict/test_what_ran.py: {"*[keepalived-agent]": soak}
+  tests/lab/verdict/test_what_ran.py: soak

@@ -82,8 +82,8 @@ def make_jobs(words):
         ("timed pure", "hosts timed timed timed", "pure"),
         ("hosts timed", "hosts hosts", None),
         ("hosts timed", "timed timed timed timed", None),
-        ("hosts:new", "hosts:new hosts:new hosts:new", "hosts:new"),
-        ("hosts:new", "hosts hosts:new hosts:new", None),
+        ("hosts:new", "hosts:new hosts:new", "hosts:new"),
+        ("hosts:new", "hosts hosts:new", None),
         ("timed", "timed pure background", "timed"),
         ("alone", "pure", None),
         ("alone", "timed", None),
@@ -96,9 +96,9 @@ def test_which_lanes_run_together(waiting, running, expected):
     assert (job and job.path) == expected
 
 
-@pytest.mark.parametrize("processors", [1, 2, 4])
-def test_more_processors_run_more_clusters(processors):
+@pytest.mark.parametrize(("processors", "clusters"), [(1, 1), (2, 3), (4, 6)])
+def test_more_processors_run_more_clusters(processors, clusters):
     waiting, running = make_jobs("hosts:new " * 10), []
     while job := choose_next(waiting, running, processors):
         running.append(job)
-    assert len(running) == 2 * processors
+    assert len(running) == clusters

@@ -14,7 +14,7 @@ LAB = "tests/lab"
 FAST_KERNEL = "new"
 JOBS_AT_ONCE = {"pure": 3, "background": 2, "hosts": 2, "timed": 6, "alone": 1}
 """By lane, on two processors. Tests with protocol timers wait two thirds of the time, and pure ones a third."""
-FAST_HOSTS_AT_ONCE = 4
+FAST_HOSTS_AT_ONCE = 3
 """Instead, if whole hosts boot FAST_KERNEL."""
 SHARING_LANES = ("hosts", "timed")
 """Their jobs suffer from one another's load, so together they get no more than either would get by itself."""
