@@ -223,7 +223,7 @@ fast_kernel:
 #   quick  make test      every subsystem, with the tests that show the most for their time
 #   ci     .ci/run        those most likely to catch a regression
 #   all    make test-all  more seeds, limits, and one case of each kind on whole hosts
-#   soak   make soak      soaks, figures, evidence that another test gives too, and the further cases of matrices
+#   soak   make soak      soaks, figures, and the further cases of each subject
 #
 # An entry is a directory or a file with its tier, or a file with a tier for each pattern of a test's name (* and ?).
 # The longest path decides, and in it the last pattern that matches. An entry that matches nothing fails the run.
