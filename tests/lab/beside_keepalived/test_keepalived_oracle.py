@@ -85,7 +85,8 @@ def have_links_settled(host: Host) -> bool:
 def run_until_dump(path: Path) -> str:
     """keepalived's log, from a host of its own: it dumps a VMAC that an earlier one has left differently from a new one."""
     host, log = Host("dumping"), path.with_suffix(".log")
-    log.write_text("")
+    log.unlink(missing_ok=True)  # a child of the last keepalived may still write to that file
+    log.touch()
     try:
         host.sysctl(**{"net/ipv6/conf/default/accept_dad": 0})
         host.batch(*list_link_commands())

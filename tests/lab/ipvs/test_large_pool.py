@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from netns import Poller, becomes, seen_during
+from netns import SLOWER, Poller, becomes, get, seen_during
 from quick_start import Cluster, Site, set_cables
 
 pytestmark = pytest.mark.uml(limit=300)
@@ -46,7 +46,8 @@ def test_ten_dead_servers_of_fifty_leave_forty():
             assert {(row["severity"], row["code"]) for row in director.status()["problems"]} == {
                 ("warning", "server-down")
             }
-            assert "r1" in {body for _start, _end, body in clients.log}
+            with site.client:
+                assert {get(cluster.vip, timeout=5 * SLOWER) for _request in range(10)} == {"r1"}
         finally:
             print(director.log())
             director.cut()
