@@ -170,6 +170,7 @@ parts:
 fast_kernel:
   tests/lab/agent/test_agent_life.py: true
   tests/lab/agent/test_agent_restart.py: true
+  tests/lab/agent/test_growth.py: true
   tests/lab/agent/test_mastership.py: true
   tests/lab/agent/test_offered_status.py: true
   tests/lab/agent/test_one_engine.py: true
