@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # How the tests run, and which command runs which of them. tools/run-tests reads this file.
 
-# A file belongs to the part with the longest path that contains it. Jobs start in the order of the parts.
+# A file belongs to the part with the longest path that contains it. Jobs start in the order of the parts, those of the
+# lane alone first.
 #
 #   lane                 pure; background: in virtual time, at a low priority after the tier quick; hosts: whole hosts;
 #                        timed: with protocol timers; alone: it measures times, so only the background runs beside it
@@ -14,7 +15,7 @@
 #   prints_measurements  the output of passed tests is printed too
 #   downloads            it installs packages, so it keeps the machine's network
 parts:
-  restarts:  # First, because the background then uses the processor time that these leave.
+  restarts:
     title: restarts and drains while clients send requests
     paths: [tests/lab/agent/test_agent_restart.py, tests/lab/checks/test_drain_kernel.py]
     lane: alone  # A new parent has 10 s to adopt the children, and a guest that shares its CPU needs longer to start one.

@@ -69,6 +69,11 @@ def test_ci_can_continue_after_every_job_of_make_test():
     assert [job.title for job in quick if job not in ci] == [], "these tests would run twice in CI"
 
 
+def test_the_jobs_that_run_alone_come_first():
+    lanes = [job.lane for job in plan_jobs(read_suite(), FILES, "all", [])]
+    assert set(lanes[: lanes.count("alone")]) == {"alone"}
+
+
 def make_jobs(words):
     """Each word is a lane, with `:new` for that kernel."""
     pairs = {word: word.partition(":")[::2] for word in words.split()}

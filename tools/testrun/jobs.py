@@ -91,6 +91,7 @@ class Job:
 def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str]) -> list[Job]:
     """Return the jobs of a tier, in the order of the parts.
 
+    Those that run alone come first, because only then is there work in the background for the time that they leave.
     files: all test files of the checkout.
     names: the chosen parts, directories and files; all if empty.
     Raises ValueError for a file of no part, and for a name without tests.
@@ -111,7 +112,7 @@ def plan_jobs(suite: Suite, files: Sequence[str], tier: str, names: Sequence[str
             raise ValueError(f"{name} has no tests in the tier {tier}; choose a higher one")
         jobs += chosen
     parts = list(suite.parts.values())
-    return sorted(dict.fromkeys(jobs), key=lambda job: parts.index(job.part))
+    return sorted(dict.fromkeys(jobs), key=lambda job: (job.lane != "alone", parts.index(job.part)))
 
 
 def select_tier(jobs: Sequence[Job], tier: str) -> list[Job]:

@@ -118,12 +118,12 @@ def run_jobs(jobs: Sequence[Job], record: Callable[[Job, Results], None], suffix
             while job := choose_next(waiting, [run.job for run in running], processors):
                 waiting.remove(job)
                 running.append(RunningJob(job, suffix))
-            time.sleep(POLL_SECONDS)
-            for run in list(running):
-                if run.has_exited():
-                    record(run.job, run.finish())
-                    run.close()
-                    running.remove(run)
+            while not (exited := [run for run in running if run.has_exited()]):
+                time.sleep(POLL_SECONDS)
+            for run in exited:
+                record(run.job, run.finish())
+                run.close()
+                running.remove(run)
     finally:
         for run in running:
             run.process.send_signal(signal.SIGINT)
