@@ -47,6 +47,7 @@ class Redis(Group):
 
     def fail(self, host):
         (replica,) = (other for other in self.hosts if other is not host)
+        becomes(lambda: "master_link_status:up" in self.ask(replica, "127.0.0.1", "info"), True, START_LIMIT)
         assert self.ask(replica, "127.0.0.1", "replicaof", "no", "one") == "OK"
         assert self.ask(host, "127.0.0.1", "replicaof", self.addresses[replica], "6379") == "OK"
 
@@ -67,4 +68,5 @@ class Valkey(Redis):
         files = {"cert": "cert", "key": "key", "ca-cert": "ca"}
         tls = [word for kind, name in files.items() for word in (f"--tls-{kind}-file", f"{self.folder}/{name}.pem")]
         ports = ("--port", "0", "--tls-port", "6379", "--tls-auth-clients", "no")
-        return (*ports, *tls, "--requirepass", "app", "--user", "lvs", "on", f">{PASSWORD}", "+info")
+        logins = ("--requirepass", "app", "--masterauth", "app", "--user", "lvs", "on", f">{PASSWORD}", "+info")
+        return (*ports, *tls, "--tls-replication", "yes", *logins)
