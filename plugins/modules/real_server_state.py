@@ -366,7 +366,7 @@ def main() -> None:
     )
     module.run_command_environ_update = C_LOCALE
     if refusal := describe_old_agent():
-        module.fail_json(msg=refusal)
+        module.fail_json(msg=refusal, refused=True)
     options = module.params
     try:
         target = target_io.read_target(options["server"], options["port"])

@@ -136,7 +136,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     if refusal := describe_old_agent():
-        module.fail_json(msg=refusal)
+        module.fail_json(msg=refusal, refused=True)
     try:
         target = target_io.read_target(module.params["server"], module.params["port"])
     except target_io.TargetError as error:

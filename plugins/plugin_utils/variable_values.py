@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 from jinja2 import UndefinedError
 
 _FORMS = {"bool": "true or false", "int": "a whole number", "float": "a number", "list": "a list", "dict": "a mapping"}
+_OMITTED = ("__omit_place_holder__", "<<Omit>>")
 
 
 def refuse_for_role(options: Mapping[str, Any], values: Mapping[str, object]) -> Iterator[str]:
@@ -30,8 +31,10 @@ def refuse_for_role(options: Mapping[str, Any], values: Mapping[str, object]) ->
         value = values.get(name)
         if option.get("required") and value is None:
             yield f"{name}: this variable is required\n  help: write {_describe_form(option)}"
-        elif name in values and (_has_stray_block(option, value) or not _is_valid(option, value)):
-            yield _describe_refusal(name, option, value)
+        elif name in values:
+            for place, rule, part in _list_parts(name, option, value):
+                if _has_stray_block(rule, part) or not _is_valid(rule, part):
+                    yield _describe_refusal(place, rule, part)
 
 
 def refuse_for_playbook(host: str, role: str, variables: Mapping[str, Any]) -> Iterator[str]:
@@ -41,8 +44,20 @@ def refuse_for_playbook(host: str, role: str, variables: Mapping[str, Any]) -> I
         if is_choice:
             variables.get(name)
         value = None if option["type"] == "raw" or name == "director_scripts" else _read_known_value(variables, name)
-        if _has_stray_block(option, value) or (is_choice and isinstance(value, str) and not _is_valid(option, value)):
-            yield f"{host}: {_describe_refusal(name, option, value)}"
+        for place, rule, part in _list_parts(name, option, value):
+            if _has_stray_block(rule, part) or (is_choice and isinstance(part, str) and not _is_valid(rule, part)):
+                yield f"{host}: {_describe_refusal(place, rule, part)}"
+
+
+def _list_parts(
+    place: str, option: Mapping[str, Any], value: object
+) -> Iterator[tuple[str, Mapping[str, Any], object]]:
+    """Yield a value and the values of its keys at any depth, each with its place and its option."""
+    yield place, option, value
+    for item in as_list(value):
+        for key, inner in option.get("options", settings.SUBOPTIONS.get(place, {})).items():
+            if isinstance(item, dict) and item.get(key) is not None and not str(item[key]).startswith(_OMITTED):
+                yield from _list_parts(f"{place}.{key}", inner, item[key])
 
 
 def _has_stray_block(option: Mapping[str, Any], value: object) -> bool:
@@ -108,7 +123,7 @@ def _read_known_value(variables: Mapping[str, Any], name: str) -> object:
         value = plain(variables.get(name))
     except (AnsibleError, UndefinedError):
         return None
-    if value == "" or any(mark in str(value) for mark in ("{{", "__omit_place_holder__", "<<Omit>>")):
+    if value == "" or any(mark in str(value) for mark in ("{{", *_OMITTED)):
         return None
     return value
 

@@ -67,6 +67,32 @@ def test_a_role_refuses_a_block_in_place_of_any_plain_value(role):
                 assert "opensesame" not in error
 
 
+BLOCK = {"track": {"password": "opensesame"}}
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "place"),
+    [
+        ("real_server_load_agent_settings", {"port": BLOCK}, "port"),
+        ("real_server_load_agent_settings", {"allow": [BLOCK]}, "allow"),
+        ("real_server_load_agent_settings", {"figures": [{"name": "memory"}, {"name": BLOCK}]}, "figures.name"),
+        ("real_server_clusters", [{"name": BLOCK, "services": []}], "name"),
+        ("real_server_clusters", [{"services": [{"port": BLOCK}]}], "services.port"),
+    ],
+)
+def test_a_block_in_place_of_a_value_within_a_mapping_is_refused_too(name, value, place):
+    (of_role,) = variable_values.refuse_for_role({name: settings.read_options("real_server")[name]}, {name: value})
+    (of_playbook,) = variable_values.refuse_for_playbook("r1", "real_server", {name: value})
+    assert of_playbook == f"r1: {of_role}"
+    assert of_role.startswith(f"{name}.{place}: ")
+    assert "opensesame" not in of_role
+
+
+def test_a_key_may_be_empty_or_omitted_as_ansible_2_16_writes_that():
+    name, value = "real_server_load_agent_settings", {"port": "__omit_place_holder__0f", "floor": "5", "allow": None}
+    assert not list(variable_values.refuse_for_role(settings.read_options("real_server"), {name: value}))
+
+
 @pytest.mark.parametrize("oldest", VERSIONS)
 def test_a_role_in_a_play_of_the_user_names_the_mistakes_without_a_password(tmp_path, oldest):
     block = {"lvs_cluster": {"track": {"password": "{{ 'open' ~ 'sesame' }}"}}}

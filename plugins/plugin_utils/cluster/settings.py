@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.host.connection_table import MAX_BITS, MIN_BITS
 from ansible_collections.lvs.cluster.plugins.module_utils.load_agent import service as load_agent
+from ansible_collections.lvs.cluster.plugins.module_utils.real_server import request
 
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
@@ -29,6 +30,11 @@ OF_PLAYBOOKS = {
     "lvs_verify_ports": {"type": "list"},
 }
 """The settings that no role declares, in the form of an argument specification."""
+SUBOPTIONS: dict[str, dict[str, Any]] = {
+    "real_server_clusters": request.OPTIONS["clusters"]["options"],
+    "real_server_load_agent_settings": load_agent.OPTIONS,
+}
+"""The keys of the variables that a role passes to an option of a module."""
 _MAX_EXTRA_LETTERS = 2
 
 
@@ -44,8 +50,8 @@ def list_options(role: str) -> dict[str, Any]:
     """Return a role's argument specification, with the limits that only its code knows."""
     limits: dict[str, dict[str, object]] = {
         "director_conn_tab_bits": {"choices": [0, *range(MIN_BITS, MAX_BITS + 1)]},
-        "real_server_load_agent_settings": {"options": load_agent.OPTIONS},
         "lvs_open_ports": {"type": "bool"},
+        **{name: {"options": options} for name, options in SUBOPTIONS.items()},
     }
     return {name: {**option, **limits.get(name, {})} for name, option in read_options(role).items()}
 
