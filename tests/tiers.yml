@@ -495,12 +495,12 @@ tiers:
   tests/lab/commands/test_every_command.py: {"*[ledger]": soak}
   tests/lab/downloads: soak
   tests/lab/drills/test_drill.py: soak
-  tests/lab/drills/test_game_day.py: {test_the_controller_is_killed_*: soak}
+  tests/lab/drills/test_game_day.py: soak
   tests/lab/drills/test_healthy.py: soak
   tests/lab/drills/test_incident_hosts.py: soak
   tests/lab/drills/test_incident_log.py: {"*[keepalived]": soak}
   tests/lab/firewalls/test_firewalls.py: {"*": soak, "*[firewalld2]": all}
-  tests/lab/firewalls/test_pages_snat_and_ports.py: {"*[managed]": soak}
+  tests/lab/firewalls/test_pages_snat_and_ports.py: soak
   tests/lab/floating/test_maintenance_under_load.py: soak
   tests/lab/floating/test_page_floating_address.py: {test_molecule_*: soak}
   tests/lab/floating/test_page_one_host.py: {"*": soak, "test_a_recipe_*[postfix]": all}
@@ -520,10 +520,11 @@ tiers:
   tests/lab/plays/test_network_manager.py: soak
   tests/lab/plays/test_page_backup_pool.py: soak
   tests/lab/plays/test_page_molecule.py: soak
-  tests/lab/plays/test_pages.py: {"*": soak, test_the_file_of_a_role_*: all, test_a_keepalived_conf_that_serves_*: all}
+  tests/lab/plays/test_page_shared_address.py: soak
+  tests/lab/plays/test_pages.py: soak
   tests/lab/plays/test_pages_real_servers.py: soak
   tests/lab/plays/test_plays.py: soak
-  tests/lab/plays/test_readme.py: {"*": soak, "test_the_demo_*[trixie]": all, "test_the_install_*[trixie]": all}
+  tests/lab/plays/test_readme.py: soak
   tests/lab/plays/test_shorter_timers.py: soak
   tests/lab/plays/test_switch.py: {"*": soak, test_a_table_of_ipvsadm_*: all}
   tests/lab/plays/test_two_hosts.py: soak
@@ -538,9 +539,10 @@ tiers:
   tests/lab/safe/test_first_install.py: {"*": soak, "test_if_one_director_rejects_*[d1]": all}
   tests/lab/safe/test_hand_over.py: soak
   tests/lab/safe/test_interruption_matrix.py: soak
+  tests/lab/safe/test_maintenance.py: soak
   tests/lab/safe/test_missed_drains.py: soak
   tests/lab/safe/test_put_back.py: soak
-  tests/lab/safe/test_removed_server.py: {"*": soak, test_the_server_keeps_*: all}
+  tests/lab/safe/test_removed_server.py: soak
   tests/lab/safe/test_safe_change.py:
     "*": soak
     "*test_a_controller_that_is_killed_*[agent]": all
@@ -567,13 +569,7 @@ tiers:
     test_the_failing_master_*[*no-way-back*]: all
     test_an_accepted_regression_*: all
     test_keepalived_*: all
-  tests/lab/verdict/test_sabotage.py:
-    "*": soak
-    "*[prerouting-DR]": all
-    "*[server-bypasses-gateway-NAT]": all
-    "*[server-rule-IPv6-TUN]": all
-    "*[master-drops-the-clients]": all
-    "*[harmless-only-clients-are-admitted]": all
+  tests/lab/verdict/test_sabotage.py: soak
   tests/lab/verdict/test_sabotage_status.py:
     "*": soak
     "*[prerouting-DR]": all
