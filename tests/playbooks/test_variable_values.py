@@ -116,6 +116,13 @@ def test_a_role_in_a_play_of_the_user_names_the_mistakes_without_a_password(tmp_
         assert f"{name}: " in output
 
 
+def test_a_role_takes_a_variable_from_a_template(tmp_path):
+    variables = {"lvs_cluster": "{{ lookup('template', 'keepalived.conf.j2') }}", "director_watch": "soon"}
+    play = {"hosts": "d1", "gather_facts": False, "vars": variables, "roles": ["lvs.cluster.director"]}
+    write(tmp_path, {"hosts.yml": INVENTORY, "own.yml": [play], "keepalived.conf.j2": "! {{ inventory_hostname }}"})
+    assert '"msg": "director_watch: ' in run(tmp_path, "-ihosts.yml", "own.yml", "--check", status=2)
+
+
 def test_a_block_in_place_of_a_group_is_refused_before_ansible_quotes_its_file(tmp_path):
     variables = {"lvs_cluster": CLUSTER, "lvs_real_servers_group": {"password": "opensesame"}}
     write(tmp_path, {"hosts.yml": INVENTORY, "group_vars/all.yml": variables})
