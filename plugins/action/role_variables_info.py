@@ -24,8 +24,7 @@ class ActionModule(ScopedAction):
         """See the documentation of the module."""
         result: dict[str, object] = super().run(tmp, task_vars)
         _validated, args = self.validate_argument_spec(_SPEC)  # type: ignore[no-untyped-call]
-        # Not task_vars: the lookup `template` copies all variables, and since 2.22 those have one that cannot be copied.
-        variables = self.scope.read_raw((task_vars or {})["inventory_hostname"])
+        variables = task_vars or {}
         options = {name: {**option, "required": False} for name, option in settings.read_options(args["role"]).items()}
         options.update(settings.read_options(args["role"], args["entry_point"]))
         parameters = ansible_private.list_role_parameters(self)

@@ -198,5 +198,6 @@ class ScopedAction(ActionBase):
         """Add the scope to the task's variables."""
         self.scope = Scope(self, task_vars or {})
         if task_vars and "hostvars" in task_vars:
-            task_vars[inventory.SCOPE] = self.scope.read
+            # The lookup `template` makes a deep copy of all variables. That would copy a method's object, and fail.
+            task_vars[inventory.SCOPE] = lambda host: self.scope.read(host)  # noqa: PLW0108
         return dict(super().run(tmp, task_vars))
