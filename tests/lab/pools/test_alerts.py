@@ -24,6 +24,7 @@ from typing import Callable
 
 import pytest
 from checker_directors import Director, both
+from netns import SLOWER
 from real_servers import Datagrams, FaultyServers
 
 pytestmark = pytest.mark.uml(limit=200)
@@ -323,7 +324,7 @@ def still(heard: tuple[Heard, Heard], least: float) -> None:
     """Wait until neither has told anything for a while: a short one when they told equally much."""
     time.sleep(least)
     quiet, counts = 0, [each.count() for each in heard]
-    while quiet < (1 if counts[0] == counts[1] else 8):
+    while quiet < (1 if counts[0] == counts[1] else 8 * SLOWER):
         time.sleep(1.2)
         before, counts = counts, [each.count() for each in heard]
         quiet = quiet + 1 if before == counts else 0

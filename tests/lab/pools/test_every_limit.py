@@ -38,7 +38,10 @@ from lvs_agent.notify.fifo import Fifo
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.netns(limit=1500)
+pytestmark = [
+    pytest.mark.netns(limit=1500),
+    pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning"),  # the servers are threads of the test
+]
 
 # The configuration
 
