@@ -197,7 +197,11 @@ class ScopedAction(ActionBase):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Add the scope to the task's variables."""
         self.scope = Scope(self, task_vars or {})
+
+        def read(host: str) -> Mapping[str, Any]:
+            """The lookup `template` makes a deep copy of all variables, which would fail at a method's object."""
+            return self.scope.read(host)
+
         if task_vars and "hostvars" in task_vars:
-            # The lookup `template` makes a deep copy of all variables. That would copy a method's object, and fail.
-            task_vars[inventory.SCOPE] = lambda host: self.scope.read(host)  # noqa: PLW0108
+            task_vars[inventory.SCOPE] = read
         return dict(super().run(tmp, task_vars))
