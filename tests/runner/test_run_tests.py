@@ -67,10 +67,10 @@ def test_a_lab_test_that_passes_alone_is_green_and_named(checkout):
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_an_interrupt_waits_for_the_teardown_and_starts_nothing_more(checkout, number):
-    checkout.write("tests/unit/test_d.py", WAITS_ONCE)
+    checkout.write("tests/lab/test_d.py", WAITS_ONCE)
     assert interrupt(checkout, number, "unit", "lab").splitlines()[-1] == "run-tests: interrupted"
     assert not (checkout.root / ".cache/finished").exists()
-    assert list(checkout.root.glob(".cache/tests/lab-*")) == []
+    assert list(checkout.root.glob(".cache/tests/unit-*")) == []
     assert list(checkout.temporary.iterdir()) == []
 
 
