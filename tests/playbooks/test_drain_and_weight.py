@@ -8,8 +8,11 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io
+from ansible_collections.lvs.cluster.plugins.modules import real_server_state, real_server_weight
 
 from testrun.oldest_ansible import build_playbook_command, needs_oldest_ansible
 
@@ -60,3 +63,14 @@ def test_a_refusal_stops_all_directors(tmp_path, name, oldest):
     output, changed = play(tmp_path, name, oldest, "foreign", "willing", "refusing", "dead")
     assert changed == [], output
     assert "refusing: too few would be left; nothing was changed" in output
+
+
+@pytest.mark.parametrize("module", [real_server_state, real_server_weight])
+def test_an_agent_before_1_4_is_a_refusal(monkeypatch, module):
+    """The peer link would carry the other directors' drain or weight to it."""
+    fail_json = Mock(side_effect=SystemExit)
+    monkeypatch.setattr(module, "AnsibleModule", Mock(return_value=Mock(fail_json=fail_json)))
+    monkeypatch.setattr(systemd_io, "ask_agent", lambda _command: {"ok": True, "version": "1.3.0"})
+    with pytest.raises(SystemExit):
+        module.main()
+    assert fail_json.call_args.kwargs.get("refused")

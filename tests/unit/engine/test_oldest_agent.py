@@ -4,9 +4,6 @@
 
 from __future__ import annotations
 
-import importlib
-from unittest.mock import Mock
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_io
 
@@ -18,15 +15,3 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine import systemd_
 def test_an_older_agent_is_refused_with_the_release_to_go_through(monkeypatch, version, is_refused):
     monkeypatch.setattr(systemd_io, "ask_agent", lambda _command: version and {"ok": True, "version": version})
     assert ("install lvs.cluster 1.4," in systemd_io.describe_old_agent()) is is_refused
-
-
-@pytest.mark.parametrize("name", ["real_server_state", "real_server_weight"])
-def test_it_is_a_refusal_which_stops_the_other_directors_too(monkeypatch, name):
-    """The peer link would carry their drain or weight to the older agent."""
-    module = importlib.import_module(f"ansible_collections.lvs.cluster.plugins.modules.{name}")
-    fail_json = Mock(side_effect=SystemExit)
-    monkeypatch.setattr(module, "AnsibleModule", Mock(return_value=Mock(fail_json=fail_json)))
-    monkeypatch.setattr(systemd_io, "ask_agent", lambda _command: {"ok": True, "version": "1.3.0"})
-    with pytest.raises(SystemExit):
-        module.main()
-    assert fail_json.call_args.kwargs.get("refused")
