@@ -31,7 +31,7 @@ setup:                 # packages, Python environments and disk images for the t
 test: probe            # every subsystem in a few minutes; the last line is `N passed, 0 failed, 0 skipped`
 	@tools/run-tests --tier quick
 
-test-all: probe        # every test but those of make soak (two hours); after an interruption or a failure, only what has not passed or has changed
+test-all: probe        # every test but those of make soak (hours); after an interruption or a failure, only what has not passed or has changed
 	@if tools/probe uml >/dev/null; then tools/setup newkernel; fi
 	@tools/run-tests --tier all --resume
 
