@@ -23,6 +23,7 @@ from jinja2 import UndefinedError
 
 _FORMS = {"bool": "true or false", "int": "a whole number", "float": "a number", "list": "a list", "dict": "a mapping"}
 _OMITTED = ("__omit_place_holder__", "<<Omit>>")
+"""How `omit` reads as text, before and since ansible-core 2.19."""
 
 
 def refuse_for_role(options: Mapping[str, Any], values: Mapping[str, object]) -> Iterator[str]:
@@ -54,9 +55,13 @@ def _list_parts(
 ) -> Iterator[tuple[str, Mapping[str, Any], object]]:
     """Yield a value and the values of its keys at any depth, each with its place and its option."""
     yield place, option, value
+    known = option.get("options", settings.SUBOPTIONS.get(place, {}))
     for item in as_list(value):
-        for key, inner in option.get("options", settings.SUBOPTIONS.get(place, {})).items():
-            if isinstance(item, dict) and item.get(key) is not None and not str(item[key]).startswith(_OMITTED):
+        if not isinstance(item, dict):
+            continue
+        options = {key: {"type": "str"} for key in item} if place == "director_sysctls" else known
+        for key, inner in options.items():
+            if item.get(key) is not None and not str(item[key]).startswith(_OMITTED):
                 yield from _list_parts(f"{place}.{key}", inner, item[key])
 
 

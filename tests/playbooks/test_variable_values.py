@@ -88,6 +88,15 @@ def test_a_block_in_place_of_a_value_within_a_mapping_is_refused_too(name, value
     assert "opensesame" not in of_role
 
 
+def test_a_sysctl_takes_any_plain_value_but_no_block():
+    options = {"director_sysctls": settings.read_options("director")["director_sysctls"]}
+    values = {"director_sysctls": {"a.b": 1, "a.c": "1 2", "a.d": True, "a.e": 0.5, "lvs_cluster": BLOCK}}
+    (of_role,) = variable_values.refuse_for_role(options, values)
+    assert list(variable_values.refuse_for_playbook("d1", "director", values)) == [f"d1: {of_role}"]
+    assert of_role.startswith("director_sysctls.lvs_cluster: ")
+    assert "opensesame" not in of_role
+
+
 def test_a_key_may_be_empty_or_omitted_as_ansible_2_16_writes_that():
     name, value = "real_server_load_agent_settings", {"port": "__omit_place_holder__0f", "floor": "5", "allow": None}
     assert not list(variable_values.refuse_for_role(settings.read_options("real_server"), {name: value}))
