@@ -57,7 +57,11 @@ parts:
   ufw: {title: every method through ufw in QEMU, paths: [tests/lab/ufw], lane: hosts, needs: [hosts], setup: [image, qemu, firewalls]}
   boots: {title: whole hosts and their systemd units, paths: [tests/lab/whole_hosts], lane: hosts, needs: [hosts], setup: [image]}
 
-  ipvs: {title: the kernel's IPVS table and its connections, paths: [tests/lab/ipvs], lane: timed}
+  ipvs:
+    title: the kernel's IPVS table and its connections
+    paths: [tests/lab/ipvs]
+    lane: timed
+    alone: [test_large_pool.py]  # A starved guest fails the checks of its healthy servers too.
   lab: {title: the agent's processes and the lab itself, paths: [tests/lab], lane: timed}
   checks: {title: health checks on real kernels, paths: [tests/lab/checks], lane: timed}
   beside: {title: the agent beside keepalived, paths: [tests/lab/beside_keepalived], lane: timed}
