@@ -24,6 +24,7 @@ class Traffic:
 
     def __init__(self, monkeypatch):
         self.table, read_stats = [], KernelTable.read_stats
+        self.are_totals_late = False
 
         def read_counted(kernel, keys):
             services = read_stats(kernel, keys)
@@ -34,8 +35,8 @@ class Traffic:
 
     def _count(self, row):
         states = [each.state for each in self.table if each.destination == row.destination.address]
-        done = states.count(DONE)
-        return replace(row, active=len(states) - done, inactive=done, counters=Counters(conns=len(states)))
+        done, total = states.count(DONE), 0 if self.are_totals_late else len(states)
+        return replace(row, active=len(states) - done, inactive=done, counters=Counters(conns=total))
 
     def connect(self, server, *states):
         for state in states:
@@ -140,6 +141,26 @@ def test_clients_that_are_stuck_on_one_server_alone_need_no_others(traffic, keyw
             traffic.connect(R1, STUCK, STUCK)
             site.run(1)
         assert list_serving(site) == serving
+
+
+def test_clients_count_that_the_kernel_adds_to_its_totals_late(traffic):
+    with start() as site:
+        site.broken_paths.add(R1)
+        traffic.are_totals_late = True
+        traffic.connect(R1, STUCK, STUCK, STUCK)
+        site.run(2)
+        traffic.are_totals_late = False
+        site.run(6)
+        assert list_serving(site) == [R2]
+
+
+def test_clients_count_that_came_before_the_first_look(traffic):
+    with start() as site:
+        site.broken_paths.add(R1)
+        traffic.connect(R1, STUCK, STUCK, STUCK)
+        site.directors[0].kill("checker")
+        site.run(8)
+        assert list_serving(site) == [R2]
 
 
 def watch_weights(site, disturb):

@@ -66,8 +66,9 @@ class ClientWatch:
         if now < self._sampled_at + _find_rest(self._sampling_time, is_urgent=self._paths.needs_next_look()):
             return
         piles = self.piles.list_suspects(services, now)
-        services = [counted.count_since(self._examined.get(counted.key)) for counted in services]
-        self._examined, table = self._counted, []
+        starts = {each.key: self._examined.get(each.key) or each.reset() for each in services}
+        services, table = [each.count_since(starts[each.key]) for each in services], []
+        self._examined = {each.key: starts[each.key] if each.awaits_totals() else each for each in services}
         if self._paths.needs_sample(services) or piles:
             with contextlib.suppress(OSError, ValueError):  # a part of the list is a sample too
                 for connection in itertools.islice(self._checker.table.list_connections(), MAX_QUICK_LINES):

@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
+from ..ipvs.stats import Counters
 from ..measure import clients
 from ..plan.checks import destination_in
 from ..pool.piles import Turnover
@@ -35,6 +37,16 @@ class Counted(NamedTuple):
                 max(0, row.counters.conns - old.counters.conns), row.active, row.active - old.active
             )
         return self._replace(servers=servers)
+
+    def reset(self) -> Counted:
+        """Return it as it was before its first client."""
+        rows = {name: replace(row, active=0, counters=Counters()) for name, row in self.rows.items()}
+        return self._replace(rows=rows)
+
+    def awaits_totals(self) -> bool:
+        """Return whether connections have opened that are not yet new. The kernel adds up its totals only every 2 s."""
+        servers = self.servers.values()
+        return any(each.growth > 0 for each in servers) and not any(each.new for each in servers)
 
     def group_clients(self, connections: Sequence[Connection]) -> dict[str, list[Connection]]:
         """Return the connections of the service's clients by server."""
