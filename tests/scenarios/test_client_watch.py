@@ -24,7 +24,7 @@ class Traffic:
 
     def __init__(self, monkeypatch):
         self.table, read_stats = [], KernelTable.read_stats
-        self.are_totals_late = False
+        self.are_totals_late, self.copies = False, {}
 
         def read_counted(kernel, keys):
             services = read_stats(kernel, keys)
@@ -36,7 +36,8 @@ class Traffic:
     def _count(self, row):
         states = [each.state for each in self.table if each.destination == row.destination.address]
         done, total = states.count(DONE), 0 if self.are_totals_late else len(states)
-        return replace(row, active=len(states) - done, inactive=done, counters=Counters(conns=total))
+        active = len(states) - done + self.copies.get(row.destination.address, 0)
+        return replace(row, active=active, inactive=done, counters=Counters(conns=total))
 
     def connect(self, server, *states):
         for state in states:
@@ -159,6 +160,21 @@ def test_clients_count_that_came_before_the_first_look(traffic):
         site.broken_paths.add(R1)
         traffic.connect(R1, STUCK, STUCK, STUCK)
         site.directors[0].kill("checker")
+        site.run(8)
+        assert list_serving(site) == [R2]
+
+
+def test_clients_count_that_come_as_their_server_returns(traffic):
+    """Open connections that are not new, as a backup has copies of them, must not keep the server out of sight."""
+    with start() as site:
+        director = site.directors[0]
+        assert director.request("drain", server=R1)["ok"]
+        site.run(2)
+        traffic.copies = {R2: 5}
+        site.run(2)
+        site.broken_paths.add(R1)
+        assert director.request("undrain", server=R1)["ok"]
+        traffic.connect(R1, STUCK, STUCK, STUCK)
         site.run(8)
         assert list_serving(site) == [R2]
 

@@ -66,7 +66,7 @@ class ClientWatch:
         if now < self._sampled_at + _find_rest(self._sampling_time, is_urgent=self._paths.needs_next_look()):
             return
         piles = self.piles.list_suspects(services, now)
-        starts = {each.key: self._examined.get(each.key) or each.reset() for each in services}
+        starts = {each.key: each.complete(self._examined.get(each.key)) for each in services}
         services, table = [each.count_since(starts[each.key]) for each in services], []
         self._examined = {each.key: starts[each.key] if each.awaits_totals() else each for each in services}
         if self._paths.needs_sample(services) or piles:

@@ -38,9 +38,10 @@ class Counted(NamedTuple):
             )
         return self._replace(servers=servers)
 
-    def reset(self) -> Counted:
-        """Return it as it was before its first client."""
-        rows = {name: replace(row, active=0, counters=Counters()) for name, row in self.rows.items()}
+    def complete(self, earlier: Counted | None) -> Counted:
+        """Return an earlier look with the present servers. Those that it lacks count from zero."""
+        known = earlier.rows if earlier else {}
+        rows = {name: known.get(name) or replace(row, active=0, counters=Counters()) for name, row in self.rows.items()}
         return self._replace(rows=rows)
 
     def awaits_totals(self) -> bool:
