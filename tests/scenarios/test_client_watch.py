@@ -157,6 +157,8 @@ def test_clients_count_that_the_kernel_adds_to_its_totals_late(traffic):
 
 def test_clients_count_that_came_before_the_first_look(traffic):
     with start() as site:
+        traffic.run(site, 3, *[DONE] * 10)
+        site.run(2)
         site.broken_paths.add(R1)
         traffic.connect(R1, STUCK, STUCK, STUCK)
         site.directors[0].kill("checker")
@@ -168,6 +170,7 @@ def test_clients_count_that_come_as_their_server_returns(traffic):
     """Open connections that are not new, as a backup has copies of them, must not keep the server out of sight."""
     with start() as site:
         director = site.directors[0]
+        traffic.run(site, 3, *[DONE] * 10)
         assert director.request("drain", server=R1)["ok"]
         site.run(2)
         traffic.copies = {R2: 5}

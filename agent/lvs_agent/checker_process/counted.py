@@ -39,10 +39,9 @@ class Counted(NamedTuple):
         return self._replace(servers=servers)
 
     def complete(self, earlier: Counted | None) -> Counted:
-        """Return an earlier look with the present servers. Those that it lacks count from zero."""
+        """Return an earlier look with the present servers. If it lacks one, all its open connections are new."""
         known = earlier.rows if earlier else {}
-        rows = {name: known.get(name) or replace(row, active=0, counters=Counters()) for name, row in self.rows.items()}
-        return self._replace(rows=rows)
+        return self._replace(rows={name: known.get(name) or _omit_open(row) for name, row in self.rows.items()})
 
     def awaits_totals(self) -> bool:
         """Return whether connections have opened that are not yet new. The kernel adds up its totals only every 2 s."""
@@ -57,6 +56,10 @@ class Counted(NamedTuple):
             if name := names.get((connection.destination, connection.destination_port)):
                 groups[name].append(connection)
         return groups
+
+
+def _omit_open(row: DestinationStats) -> DestinationStats:
+    return replace(row, active=0, counters=Counters(conns=row.counters.conns - row.active))
 
 
 def count_clients(service: Service, stats: ServiceStats, earlier: Counted | None) -> Counted:
