@@ -34,7 +34,7 @@ sys.path += map(str, ROOT.glob("agent/h*.whl"))  # h2, for the clients
 
 from netns import Host, bridge, plug  # noqa: E402
 
-multiprocessing.set_start_method("fork")  # children take over open namespaces and local functions
+multiprocessing.set_start_method("fork", force=True)  # children take over open namespaces and local functions
 
 PRIVATE = """set -e; mount -t tmpfs -o mode=755 tmpfs /run; mkdir -p /run/netns /run/lock
 mount -t sysfs sys /sys; ip link set lo up; "$@" || exit $? """
