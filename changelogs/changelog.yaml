@@ -1271,3 +1271,421 @@ releases:
         name: hand_over_steps
         namespace: null
     release_date: '2027-01-05'
+  1.5.0:
+    changes:
+      breaking_changes:
+      - agent - In a TCP service with ``redispatch``, as in the short form, a failed
+        server whose check goes on getting bad responses loses its connections after
+        24 s if another server works. Before, clients that reused their connection
+        got its errors for ever. If your servers fail their health page before a deploy
+        and need longer to finish, write ``bad_response_timeout`` in the service after
+        the upgrade; 0 is no limit.
+      - agent - The text of ``lvs-agent status`` has a new layout of at most 100 columns,
+        and shows priorities, passing checks, the revision and other internals only
+        with ``--verbose``. Scripts that read the text should use ``--json``, which
+        keeps its keys.
+      - agent - ``finish_timeout`` also holds when the agent stops and the file has
+        a check that fails closed. Such a check used to reset the connections of all
+        floating IPs, even those of a proxy beside a database. Remove a ``finish_timeout``
+        that you wrote for a database.
+      - modules - Those whose description begins with ``(Role step)`` or ``(Playbook
+        step)`` are private. Their names, options and results can change in any release,
+        and ``ansible-doc`` no longer explains them.
+      - one_primary - A drain of the primary, even with ``--floor 0``, sends no writes
+        to a server that may lack data. Choose between two primaries with the new
+        command ``lvs-agent elect SERVER``.
+      - 'one_primary - A former primary gets no clients until it has been a replica,
+        however long its successor is away, and ``status`` reports ``primary-unknown``.
+        If your servers share their storage, write ``same_data: true``. On a floating
+        IP such a host is in FAULT, and the reason ``second-primary`` is gone.'
+      - 'one_primary, MySQL and MariaDB - Two writable servers are not taken for a
+        pair any more, because a replica is writable by default. Before you upgrade,
+        grant the check''s account ``REPLICATION CLIENT`` (MariaDB ``SLAVE MONITOR``),
+        or write ``same_data: true`` for a real pair. Otherwise it does not fail over
+        by itself. The play warns with ``pair-or-replica`` until ``same_data`` is
+        true or false.'
+      - one_primary, MySQL and MariaDB - With that grant, a server that replicates
+        from another gets no clients. End a promotion with ``RESET REPLICA ALL``.
+        A member of Group Replication now fails its check outside its group.
+      - one_primary, floating IP - After a start, the host of a PostgreSQL, MySQL
+        or Redis primary waits for a linked host, unless that was down before. ``lvs-agent
+        takeover`` ends the wait.
+      - playbooks - To upgrade from a release before 1.4, first install 1.4 and run
+        its ``lvs.cluster.upgrade``. A play that finds an older agent changes nothing
+        in that cluster, and says so. Take the same step with the packages. Stored
+        state of all releases still opens.
+      - rollback playbook - A second rollback is refused and changes nothing. Before,
+        it brought back the revision that the first one had taken away. To do that,
+        or to go further back, add ``-e rollback_revision=ID``; the refusal has both
+        ids. A rollback that 1.4 has made is not remembered.
+      - short form - A ``track`` with a database's ``type`` and a ``script`` follows
+        one primary too.
+      - 'short form - Every port in ``track`` is now tested on the VIP, and no longer
+        only 14 well-known ones. If yours serves only the check, write the clients''
+        port as ``client_port`` in ``track`` before the upgrade, or ``client_port:
+        0``. Otherwise the play and ``status`` warn with ``client-port-unknown``,
+        or you get an error if no other TCP port is open on the VIP.'
+      - 'short form - ``type: tcp`` with ``protocol: udp`` is refused, because its
+        check could never pass on a server that has only UDP. Write ``type: udp``.
+        If the servers also listen on that TCP port, add ``TCP_CHECK: {}`` instead.'
+      - 'short form, floating IP - Only an application with a check of health, such
+        as HAProxy or nginx, finishes its connections after a move. All others are
+        reset, also with a script or without ``track``. Before, a database that was
+        tracked by its unit, its port or a script took writes on both hosts for up
+        to 300 s. If all your hosts may serve at once, write ``fail_open: true`` in
+        ``track`` before you upgrade, or ``finish_timeout: 300`` beside ``vip``.'
+      - 'short form, floating IP - The unit of an unknown program and the LDAP ports
+        count as checks of a role, so they fail closed, and the play warns with ``track-fails-closed``.
+        Write ``fail_open: true`` in ``track`` to keep what 1.4 did.'
+      - verdict - For a floating IP, the first line is ``the cluster serves`` only
+        after a request or a handshake has been served. If ``track`` has only a unit
+        or a script, name the port in ``lvs_verify_ports``. The exit status is as
+        before.
+      bugfixes:
+      - MYSQL_CHECK - The advice for error 1129 works on MySQL 8.4, and Group Replication
+        needs no grant.
+      - REDIS_CHECK - The primaries of Redis Cluster do not raise ``two-primaries``.
+      - agent - If the repair of copied TUN connections fails, the agent tries again
+        every five seconds, and the status shows ``connections-missing`` until it
+        succeeds. Before, a failover could break those connections while the status
+        was clean.
+      - agent - On a quiet site, a server that had lost the VIP could keep its stuck
+        clients until further clients came. The agent overlooked clients of its first
+        second, and those that the kernel had not yet added to its totals.
+      - agent - The log no longer says that a dead server is up when its service fails
+        open.
+      - agent - The log, the status and an incident no longer call a failover after
+        a failed check a standby.
+      - agent - The process of the peer link no longer grows. It grew by up to 300
+        MB a day while the other director was stopped. Frequent requests no longer
+        make the agent grow either.
+      - agent - The status page keeps the last failure of a server after a reload,
+        and the keyboard's focus when services change places.
+      - agent - When thousands of connections began or ended at once, the socket of
+        the backup's sync daemon overflowed, so that the backup missed connections
+        or kept ended ones as active. The agent now starts the daemon with a larger
+        socket.
+      - agent - With ``unicast_peer`` and a large connection table, a crash of the
+        master broke connections that were many seconds old. The master now relays
+        the messages of its sync daemon over the peer link.
+      - agent - ``fmt`` and ``convert --to yaml`` need time in proportion to the size
+        of the file.
+      - agent - ``lvs-agent release``, which systemd runs after the agent has ended,
+        also removes the packet filters of a takeover or a partition. An agent that
+        was killed at such a moment left them, and they drop the VIP's resets and
+        the responses of NAT servers.
+      - agent - ``mark-shared`` is also reported if the first server of the other
+        service is of another family and uses TUN.
+      - agent - ``notify_fault`` runs again when the application of a ``track`` that
+        fails open dies, and ``notify_backup`` when it has recovered. ``notify``,
+        FIFOs and mail get the same states. A master that keeps the VIP as the last
+        resort runs nothing. The alert ``LvsVrrpFault`` fires for both, by the new
+        metric ``lvs_agent_vrrp_unfit``; load the new rules into Prometheus.
+      - agent, floating IP - A client behind a smaller MTU no longer hangs after a
+        move. The new master passes the router's ICMP errors on.
+      - agent, floating IP - A former master whose site gives bad responses resets
+        a client as soon as that has got another response, and no longer after 15
+        s. A failed check resets nobody while it fails on the new master too.
+      - agent, floating IP - A move of a hundred VIPs no longer stalls their connections,
+        because one run of ``ip`` and of ``nft`` serves all of them.
+      - agent, floating IP - A resolver that begins to answer queries to the VIP with
+        REFUSED is reported as ``not-served``.
+      - agent, floating IP - A restart of systemd-networkd, as by ``netplan apply``,
+        no longer resets the connections that a former master finishes, and neither
+        does a restart of the agent on a busy machine.
+      - agent, floating IP - No packet can circle between two hosts that both finish
+        connections, also on kernels whose ``fwd`` does not lower the TTL.
+      - agent, floating IP - The VIP leaves a proxy that serves its health page but
+        gives errors to clients, and that is critical if all hosts do. Each host requests
+        ``/`` from its own site every 2 s, and the verdict, ``doctor`` and linked
+        directors request it from the VIP.
+      - check - A URL in ``virtualhost`` now gets a warning, and so does a tracked
+        process whose weight is too small for a failover.
+      - director role - The firewall accepts the sync daemon's multicast from the
+        director's own address also without the peer link. It dropped the agent's
+        repairs of TUN connections and UDP flows. The next play reports that rule
+        as changed.
+      - guard - On a director that is short of CPU, it no longer reverts a change
+        with ``nobody holds`` while another director has the VIP.
+      - one_primary - A Galera donor gives way to a synced node, and a returning node
+        makes no second writer.
+      - one_primary - A member of Group Replication that had restarted outside its
+        group could get the writes.
+      - one_primary - A promoted PostgreSQL or Redis gets the clients at once. After
+        ``SENTINEL FAILOVER``, the former primary got the writes of ten more seconds,
+        and discarded them.
+      - one_primary - A writable MySQL replica took the writes when its primary restarted,
+        and so did a former primary after a power cut of all directors. The election
+        is now stored in ``primaries.json``. ``pairs.json`` is not read, and stays
+        for a rollback.
+      - short form - A ``port`` with more than 10,000 ports is refused at once, in
+        ``services`` and in ``track``.
+      - 'short form - A ``track`` with ``type: dns`` that fails open gets the ``UPSTREAM_CHECK``
+        that services of this type have, so the VIP leaves a resolver that has lost
+        its upstream. It stays if all hosts have lost theirs. Each host now asks for
+        a new name every 10 seconds; ``UPSTREAM_CHECK: false`` in ``track`` turns
+        that off. The next play shows the new check as a change.'
+      - 'short form - With ``type: udp``, a server that drops pings gets clients.
+        The ping has the new keyword ``optional``, and counts only on a server that
+        has once answered, which the agent stores in ``pings.json``. The next play
+        shows the keyword as a change.'
+      - 'short form - ``track`` accepts ``MYSQL_CHECK: {}`` and ``PGSQL_CHECK: {}``
+        beside a database''s ``type``, as its error advises. With keepalived as the
+        engine, that error names only remedies that keepalived can run.'
+      - 'short form - ``type: dns`` finds a lost upstream also if ``query`` is a local
+        name, or if the resolver answers from cached NSEC records. ``UPSTREAM_CHECK``
+        now asks for new names below ``com``. It uses example.com and then ``query``,
+        which becomes its ``fallback_name``, only while no server answers those.'
+      - site - A real server that has left its service may stay in its group. The
+        warning ``unused-real-server`` is gone.
+      - site - The refusal to change the engine together with ``advert_int`` names
+        the line to write.
+      - verdict - It no longer counts a server as up that fails its check and is kept
+        in service. For a service without servers it gives the check's result and
+        a remedy for that, and no longer advises starting a service that runs.
+      - verdict, doctor, linked directors - A balanced web site that serves only its
+        health page is reported. They request ``/`` in place of the check's URL. If
+        ``/`` has never been served, they warn with ``probe-inconclusive``; name another
+        page in ``probe`` then.
+      major_changes:
+      - A UDP service behind a floating IP works although it is bound to all addresses,
+        because its replies get the VIP as their source. The short form now sets ``reply_from_vip``
+        for that.
+      - 'A restart of an application refuses no new client. For three seconds its
+        refusals are dropped, so the client repeats its SYN and reaches the restarted
+        server or another one. ``redispatch`` does this: with DR and TUN by a table
+        of nftables and the service ``lvs-firewall@server-NAME`` on the real servers,
+        and with NAT on the directors. The short form now also sets ``redispatch``
+        for a floating IP. Write ``redispatch: false`` if your clients wait less than
+        a second for a connection.'
+      - With ``send_from_vip``, the master of a floating IP also opens its own connections
+        from the VIP.
+      minor_changes:
+      - agent - A demand for a client certificate counts as status 401 in an ``SSL_GET``
+        that has no certificate.
+      - agent - A tracked check of a local port is quiet while it passes. The kernel
+        is asked at each interval whether the port is open, which the application
+        does not notice. A ``TCP_CHECK`` connects only every 5 seconds, so that an
+        idle mail server no longer logs five connections a second. A check with ``yield_after``
+        sends eight requests in that time. A database gets one login a second, and
+        the other queries use that session. systemd signals the changes of a tracked
+        unit.
+      - agent - An HTTP check that gets a wrong status names the expected one.
+      - agent - Every check that uses TLS watches the date of the server's certificate,
+        also without ``tls_verify``. ``status`` has the problems ``certificate-expiring``
+        and ``certificate-expired``, with the metric ``lvs_agent_certificate_expiry_timestamp_seconds``
+        and the alert ``LvsCertificateNotRenewed``. The warning comes in the last
+        fifth of the lifetime, at most 14 days before the end. ``tls_expiry`` still
+        sets a number of days, and ``tls_expiry 0`` ignores the date.
+      - agent - It needs 10 MB less memory, because it loads only the parts of pyroute2
+        that it uses.
+      - agent - One cause is one problem, however many services it hits. It names
+        what the check has seen, and a remedy for that. The items of ``problems``
+        in ``status --json`` have the new keys ``cause``, ``remedy`` and ``subjects``.
+        The metric ``lvs_agent_problem`` still has a sample for each subject.
+      - agent - The status page links each problem to its row, counts the servers
+        that get clients, and has events for tracked checks and failed probes. Its
+        filter prefers a whole name or address.
+      - agent - ``check`` needs two thirds of its former time for a small file.
+      - agent - ``dns-not-stored`` and ``ledger-not-stored`` are now reported as ``state-not-saved``,
+        like every other file that cannot be written.
+      - agent - ``lvs-agent status`` and the status page show all linked directors
+        by name, and whether each could take over. If the other one could not, they
+        give its failing check, and the warning ``no-backup``.
+      - agent - ``lvs-agent status`` shows the open connections of each server.
+      - 'agent - ``run: postfix`` beside ``vip``, or ``run`` in a ``vrrp_instance``,
+        names systemd units that run only on the host with the VIP. The VIP moves
+        if they fail, and the new host starts them only after the old one has stopped
+        them. It is no fencing.'
+      - agent - ``simulate`` is faster with many services, and ``completion`` no longer
+        delays a new shell.
+      - agent, director_standby - ``lvs-agent standby --now`` and the option ``now``
+        move all clients of a floating IP at once.
+      - agent, floating IP - The former master of a floating IP also finishes, and
+        counts, the connections to a container's published port and to a redirected
+        port.
+      - agent, floating IP - ``track`` and ``vrrp_track_check`` take ``virtualhost``
+        and ``probe``, as a service does.
+      - check - The warning ``started-by-notify`` names a tracked service that only
+        ``notify_master`` starts, which can never fail over.
+      - check, site - The warning ``unreachable-from-servers`` names the remedy if
+        real servers cannot reach a database or another service of their cluster,
+        because they have its VIP themselves or share a network with its NAT servers.
+        An example of the manual had that fault.
+      - convert - heartbeat's init scripts without arguments become ``run`` in place
+        of notify scripts, so their failure moves the address.
+      - doctor, verdict - They report a stuck process or an unusable IPVS table under
+        the code that ``status`` has for it. ``engine-stuck`` now means only that
+        the agent does not respond. ``status`` reports ``checks-pending``, as the
+        verdict does.
+      - doctor, verdict - They show each cause once, with all services and hosts that
+        it hits. The verdict's ``two-holders`` is now ``two-masters``, as in ``status``;
+        ``lvs_ignore_findings`` and ``lvs-agent explain`` take both names.
+      - maintain and drain playbooks - ``drain_reload=UNIT`` reloads the application
+        after a drain or a move, so that clients with HTTP/2 or keep-alive leave.
+        ``drain_timeout`` is the longest wait for connections in both; ``drain_wait``
+        and ``drain_deadline`` still work.
+      - 'maintain playbook - With ``maintain_servers`` it rolls through real servers:
+        one drain for the whole cluster, your tasks, and new results of every director''s
+        checks. It stops at the first server that fails, and leaves it drained. The
+        playbook that the manual of 1.4 shows still runs, but installs a release that
+        fails its checks on all servers but one; replace it.'
+      - manual - Each subject has one page, which begins with an example and ends
+        with its limits. The folder ``docs/howto`` is gone, so renew your bookmarks
+        from ``docs/index.md``; Troubleshooting is ``docs/troubleshooting.md``.
+      - playbooks - A host that cannot be asked is shown as ``ok`` with a warning,
+        because Ansible deprecates skipping by an action.
+      - playbooks - A real server is sent only its own part of the cluster, which
+        saves the controller much time with many servers.
+      - real_server_state - The state ``checked`` waits for new results of a server's
+        checks. ``drain_timeout`` is another name of ``deadline``.
+      - short form - The play warns with ``silent-network`` if floating IPs in several
+        networks move together and nothing is pinged. Such a pair of routers does
+        not fail over when one network goes silent.
+      - short form - ``notify_master``, ``notify_backup``, ``notify_fault`` and ``notify_stop``
+        beside several VIPs that move together run once for a move, and no longer
+        once for each VIP.
+      - short form - ``track`` takes ``process``, ``interface`` and ``ping``, and
+        an item of ``vip`` takes ``dev``.
+      - 'short form - ``type: https`` with a ``virtualhost`` gets the new keyword
+        ``reject_expired``, so a server with an expired certificate leaves, and a
+        floating IP moves away from one. If all have expired, they keep their clients,
+        and that is critical. The next play shows the keyword as a change.'
+      - site, upgrade, rollback and maintain playbooks - They lock the directors of
+        their clusters. A second play waits for 30 seconds, and is then refused. The
+        lock of a dead controller ends within that time. To run plays on one cluster
+        at once, add ``-e lvs_lock=false``.
+      release_summary: "**Version 1.4 can lose writes that a database has acknowledged.**
+        Upgrade if a VIP leads to a database. With its defaults, 1.4 sends\nwrites
+        to the wrong server in these five ways:\n\n- When a primary of MySQL or MariaDB
+        restarts, a writable replica gets the clients and keeps them. Replicas are
+        writable by default.\n- After ``SENTINEL FAILOVER``, the former Redis primary
+        gets the writes for about ten more seconds, and then discards them.\n- A member
+        of Group Replication that has restarted outside its group can get the clients,
+        and the group never sees their writes.\n- A former primary that still accepts
+        writes can get the clients back: after a power cut of all directors, or when
+        the real primary\n  is away for 15 seconds.\n- After a planned move of a floating
+        IP, a database that is tracked by its unit, its port or a script takes writes
+        on both hosts for up\n  to 300 seconds.\n\nIf one of these may have happened
+        to you, look on the other server for the missing writes before you rebuild
+        it.\n\nVersion 1.5 asks the databases which server is the primary, and stores
+        the answer. If it cannot tell, it refuses the clients. Writes can\nstill be
+        lost where replication is asynchronous, and between ``SENTINEL FAILOVER``
+        and the next check. ``docs/databases.md`` has all limits.\n\n**To upgrade,**
+        take the steps that apply to you. Version 1.4 does not know ``same_data``,
+        so run none of its plays once you have written it.\n\n1. If your directors
+        run a release before 1.4, upgrade them to 1.4 first.\n2. For MySQL, grant
+        the check's account ``REPLICATION CLIENT``; for MariaDB, grant it ``SLAVE
+        MONITOR``. Then write ``same_data: false``.\n   Without the grant, a pair
+        of servers that replicate from each other fails over by itself only with ``same_data:
+        true``. Never write\n   that for a primary and its replica. From now on, end
+        each promotion with ``RESET REPLICA ALL``.\n3. If your database servers share
+        their storage, write ``same_data: true``.\n4. Remove a ``finish_timeout``
+        that you wrote for a database. A move of a floating IP now resets the connections,
+        unless the application\n   has a check of health, as HAProxy and nginx do.
+        For another application whose hosts may all serve at once, write ``fail_open:
+        true``\n   in ``track``, or ``finish_timeout: 300`` beside ``vip``.\n5. If
+        the port in ``track`` serves only the check, write the clients' port as ``client_port``,
+        or write ``client_port: 0``.\n6. If the agent logs \"it logs in without TLS\"
+        for a PostgreSQL server with the method ``password``, ``ldap``, ``pam`` or
+        ``radius``,\n   repair that server's TLS. The check no longer falls back to
+        sending the password in clear text.\n7. Let scripts read ``lvs-agent status
+        --json``, because the text has a new layout. Replace the playbook for a rolling
+        deploy from the\n   manual of 1.4 by ``lvs.cluster.maintain``.\n8. Read the
+        upgrade notes below for the rarer cases. Then install this release, and run\n
+        \  ``ansible-playbook -i inventory.yml lvs.cluster.upgrade``. It causes no
+        failover, and ``docs/upgrade.md`` shows how to go back.\n\nApart from that,
+        new clients wait for an application that restarts, ``maintain`` rolls a deploy
+        through the real servers, and a floating IP\nleaves a proxy that gives its
+        clients errors. Checks watch the dates of certificates, and the manual has
+        one page for each subject.\n"
+      removed_features:
+      - 'agent - The weights of ``wlc`` are no longer corrected for idle connections,
+        and ``status`` no longer gives the reason ``corrected``. The correction sent
+        bursts of clients, such as WebSockets after a restart, to the server that
+        already had the most connections. If most of your connections are idle and
+        your servers have little room, write ``lvs_sched: mh``.'
+      - director_commit - the options ``_archive``, ``_digest``, ``_expected``, ``_needs``,
+        ``_source``, ``_step``, ``_table``, ``_token`` and ``_version`` are gone,
+        with their aliases that begin with ``private``. They had no effect.
+      - directors - ``drains.json`` and ``weights.json`` in ``/var/lib/lvs-agent``,
+        and ``current.*`` and ``previous.*`` in ``/var/lib/lvs-cluster/confirmed``,
+        are read and then deleted. They were copies of what ``ledger.json`` and ``revisions.json``
+        have, so they no longer stand in if one of these is damaged.
+      - modules - The former names ``cluster_probe``, ``director_look``, ``incident_log``
+        and ``real_server_probe`` are gone. They were redirects to ``cluster_health_info``,
+        ``director_drift_info``, ``incident_log_info`` and ``real_server_health_info``.
+      - playbooks - The warning ``shadowed-variable`` is gone, and so are the warnings
+        that a service changes from ``mh`` to ``wlc`` or gains ``UPSTREAM_CHECK``.
+        They told of differences from 1.2 and 1.3.
+      security_fixes:
+      - agent - A real server can no longer hold up the checks with a long integer
+        in an HTTP/2 header (CVE-2026-59980 of hpack), nor a name server the lookups
+        of ``dns_pool`` with chains of pointers (CVE-2026-114605 of dnspython).
+      - agent - ``PGSQL_CHECK`` no longer sends its password in clear text after TLS
+        has failed, or to a server that has stopped offering TLS. This concerns the
+        methods ``password``, ``ldap``, ``pam`` and ``radius``. If the agent logs
+        "it logs in without TLS" for such a server, repair its TLS before you upgrade,
+        or write ``tls off`` in the check.
+      - director, real_server and drill roles - A block that is indented under the
+        wrong variable is refused without printing it. Ansible's validation of arguments
+        printed it with its passwords. ``ansible-doc`` now lists a role's variables
+        under the entry point ``variables``.
+    fragments:
+    - 1.5.0.yml
+    - certificates-are-watched.yml
+    - client-request.yml
+    - clients-leave-errors.yml
+    - connections-end-with-a-move.yml
+    - costs.yml
+    - databases-say-who-is-primary.yml
+    - dropped-pings.yml
+    - earlier-versions.yml
+    - manual.yml
+    - mistakes-named.yml
+    - moves-everywhere.yml
+    - one-cause.yml
+    - packets-from-the-vip.yml
+    - password-stays-inside-tls.yml
+    - plain-wlc.yml
+    - quiet-checks.yml
+    - relayed-sync.yml
+    - release-removes-filters.yml
+    - restart-refuses-nobody.yml
+    - rolling-deploy.yml
+    - run.yml
+    - second-rollback.yml
+    - servers-as-clients.yml
+    - short-form-for-routers.yml
+    - starved-guard.yml
+    - status-for-the-woken.yml
+    - stuck-on-a-quiet-site.yml
+    - track-asks-upstream.yml
+    - tunnel-repair.yml
+    - unfit-host-notifies.yml
+    modules:
+    - description: (Playbook step) Keep other plays away from a director
+      name: play_lock
+      namespace: ''
+    - description: (Playbook step) Wait on a drained real server until its clients
+        have left
+      name: real_server_clients_info
+      namespace: ''
+    - description: (Role step) Validate the variables of a role without printing their
+        values
+      name: role_variables_info
+      namespace: ''
+    - description: (Playbook step) Reload an application, so that it ends its lasting
+        connections politely
+      name: unit_reload
+      namespace: ''
+    plugins:
+      filter:
+      - description: List the directors that a host of a play locks (playbook step)
+        name: lock_hosts
+        namespace: null
+      - description: Check the options of a maintenance, and plan that of real servers
+          (playbook step)
+        name: maintenance_plan
+        namespace: null
+    release_date: '2027-01-09'
