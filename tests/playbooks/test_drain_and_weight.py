@@ -66,11 +66,11 @@ def test_a_refusal_stops_all_directors(tmp_path, name, oldest):
 
 
 @pytest.mark.parametrize("module", [real_server_state, real_server_weight])
-def test_an_agent_before_1_4_is_a_refusal(monkeypatch, module):
+def test_an_agent_before_1_5_is_a_refusal(monkeypatch, module):
     """The peer link would carry the other directors' drain or weight to it."""
     fail_json = Mock(side_effect=SystemExit)
     monkeypatch.setattr(module, "AnsibleModule", Mock(return_value=Mock(fail_json=fail_json)))
-    monkeypatch.setattr(systemd_io, "ask_agent", lambda _command: {"ok": True, "version": "1.3.0"})
+    monkeypatch.setattr(systemd_io, "ask_agent", lambda _command: {"ok": True, "version": "1.4.0"})
     with pytest.raises(SystemExit):
         module.main()
     assert fail_json.call_args.kwargs.get("refused")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-OLDEST = (1, 4)
+OLDEST = (1, 5)
 
 
 def describe_too_old(version: str) -> str:

@@ -15,7 +15,7 @@ OURS, HASH, PREVIOUS, SAME, DEFAULTS, PROXY = "agent", "hash", "previous", "keep
 TITLES = {
     OURS: "lvs-agent",
     HASH: "lvs-agent, `mh`",
-    PREVIOUS: "lvs-agent 1.4",
+    PREVIOUS: "lvs-agent 1.5",
     SAME: "keepalived, same settings",
     DEFAULTS: "keepalived, defaults",
     PROXY: "HAProxy",

@@ -64,14 +64,11 @@ def edit(path, change):
     path.write_text(yaml.safe_dump(content))
 
 
-@pytest.mark.parametrize("manual", ["1.4", "present"])
-def test_a_rolling_deploy_loses_no_request(cluster, user, manual):
+def test_a_rolling_deploy_loses_no_request(cluster, user):
     def list_pids():
         return {cluster.ssh(name, "hostname; systemctl show -p MainPID load").stdout for name in ("r1", "r2")}
 
     files = {name: shown("deploys#a-rolling-deploy", f"# {name}") for name in ("deploy.yml", "release.yml")}
-    if manual == "1.4":
-        files["deploy.yml"] = (pages.ROOT / "tests/vectors/offered/deploy.yml").read_text()
     for name, text in files.items():
         (user.folder / name).write_text(text.replace("name: web", "name: load"))
     before = list_pids()

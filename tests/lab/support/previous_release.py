@@ -28,8 +28,8 @@ from netns import becomes
 from topology import DEMO
 from transactions import Site
 
-COMMIT = "b1e9007d4d86e421869e32da77ba62ad651b27a1"
-"""Version 1.4."""
+COMMIT = "efb73fad8eea6b6e87d037c080d6c8b4b19e5964"
+"""Version 1.5."""
 STATE = ("/var/lib/lvs-cluster", "/var/lib/lvs-agent", "/run/lvs-cluster", "/run/lvs-agent")
 DOWNLOAD_PORT = 8080
 WEIGHTED, DRAINED = (host.address for host in DEMO.hosts[2:])

@@ -110,13 +110,13 @@ def test_the_master_is_changed_last_and_alone(standing, target, kind, text):
 
 
 @pytest.mark.parametrize("kind", [Kind.SITE, Kind.UPGRADE, Kind.ROLLBACK])
-def test_an_agent_before_1_4_stops_every_change_of_its_cluster(kind):
+def test_an_agent_before_1_5_stops_every_change_of_its_cluster(kind):
     play = Play(NEW, kind=kind, force=True)
-    play.set("d2", inspected=replace(NEW, agent_version="1.3.0", pending=True), lacks_version=True)
+    play.set("d2", inspected=replace(NEW, agent_version="1.4.0", pending=True), lacks_version=True)
     play.set("r1", outcomes={})
     stages_that_change = (Stage.END_PENDING, Stage.PREPARE, Stage.UNPACK, Stage.SHARE, Stage.TURN, Stage.REMOVE)
     assert [stage for stage in stages_that_change if play.ask(stage)] == []
-    assert "d2: lvs-agent 1.3.0 is too old for this collection: install lvs.cluster 1.4," in play.failure
+    assert "d2: lvs-agent 1.4.0 is too old for this collection: install lvs.cluster 1.5," in play.failure
 
 
 def test_the_present_master_counts_and_not_the_priority():
