@@ -141,13 +141,37 @@ def test_a_backup_keeps_its_copies_and_acts_as_soon_as_it_is_master():
         assert (read_weight(master), read_weight(backup)) == (0, None)
 
 
-def test_a_server_that_has_left_the_file_does_not_give_errors_for_its_whole_drain_timeout(monkeypatch):
+@pytest.mark.parametrize("scheduler", ["wlc", "mh"])
+@pytest.mark.parametrize(
+    ("drain", "seconds_of_errors_before"),
+    [
+        (methodcaller("request", "drain", server=R1), 0),
+        (methodcaller("request", "drain", server=R1), 3),
+        (lambda director: director.reload(director.text.replace(f"{R1} 80 {{", f"{R1} 80 {{\nweight 0")), 3),
+        (lambda director: director.reload(director.text.replace(R1, R3)), 0),
+    ],
+    ids=["drain", "drain after the errors have begun", "weight 0", "removed from the file"],
+)
+def test_a_drained_server_finishes_its_connections(monkeypatch, drain, seconds_of_errors_before, scheduler):
+    freed = []
+    Traffic(monkeypatch).connect(R1, OPEN)
+    monkeypatch.setattr(Resets, "free_clients", lambda _resets, _service, servers: freed.extend(*servers.values()))
+    with start(SHORT, "drain_timeout 300", scheduler=scheduler) as site:
+        site.faults[R1] = ERROR
+        site.run(seconds_of_errors_before)
+        drain(site.directors[0])
+        assert None not in watch(site, 3 * TIMEOUT)
+        assert freed == []
+
+
+def test_a_server_that_fails_and_then_leaves_the_file_does_not_give_errors_for_its_whole_drain_timeout(monkeypatch):
     freed = []
     Traffic(monkeypatch).connect(R1, OPEN)
     monkeypatch.setattr(Resets, "free_clients", lambda _resets, _service, servers: freed.extend(*servers.values()))
     with start(SHORT, "drain_timeout 300") as site:
         director, site.faults[R1] = site.directors[0], ERROR
+        site.run(3)
         director.reload(director.text.replace(R1, R3))
-        assert None not in watch(site, TIMEOUT)
+        assert None not in watch(site, TIMEOUT - 3)
         assert None in watch(site, 4)
         assert [server.address for server in freed] == [R1]

@@ -19,11 +19,13 @@ from ..checks.protocols.track_file import FileCheck
 from ..failure_kind import FailureKind
 from ..plan.checks import FALLBACK_SCHEDULERS, destination_in
 from ..pool.errors import Errors, follow_errors
+from ..server_reason import ServerReason
 from .records import list_checks
 
 if TYPE_CHECKING:
     from ..checks.task import Task
     from ..plan.checks import Plan, Service
+    from ..pool.decision import Decision
     from .checker import Checker
     from .resets_io import Resets
 
@@ -54,7 +56,7 @@ class ErrorWatch:
         for name in self._timeouts.keys() | (checker.writer.errors.keys() & checker.plan.services.keys()):
             service, before = checker.plan.services[name], checker.writer.errors.get(name, Errors())
             errors = Errors()
-            if name in self._timeouts and (down := self._list_down(service)):
+            if name in self._timeouts and (down := self._list_down(service, before)):
                 errors = self._free_clients(
                     service, before, follow_errors(before, down, self._timeouts[name], now), now
                 )
@@ -69,20 +71,24 @@ class ErrorWatch:
             checker.writer.write_services(changed)
         checker.loop.wake(self, checker.loop.now() + INTERVAL, self._examine)
 
-    def _list_down(self, service: Service) -> dict[str, bool]:
-        """Return `down` for `follow_errors`. A server that has left the file or DNS is still checked."""
+    def _list_down(self, service: Service, before: Errors) -> dict[str, bool]:
+        """Return `down` for `follow_errors`.
+
+        A server that has left the file or DNS counts only if its errors began before. Otherwise it is being stopped.
+        """
         states, tasks = self._checker.states[service.name].server_states, self._checker.runner.context.tasks
         suspects = {str(key): service.pool.by_key[key] for key, state in states.items() if state.failed}
+        suspects.update((name, server) for name, server in service.leaving.items() if name in before.since)
         down = {}
-        for name, server in {**suspects, **service.leaving}.items():
-            if failed := [key for key in list_checks(server) if not tasks[key].state.up]:
+        for name, server in suspects.items():
+            if server.full_weight and (failed := [key for key in list_checks(server) if not tasks[key].state.up]):
                 down[name] = any(_shows_error(tasks[key]) for key in failed if not isinstance(key.check, FileCheck))
         if not down:
             return {}
         decisions = self._checker.writer.decide_servers(service, as_master=True)
         if not any(state.up and decisions[key].weight for key, state in states.items()):
             return {}
-        return {name: is_error for name, is_error in down.items() if name in decisions and not decisions[name].weight}
+        return {name: down[name] for name in down if name in decisions and _may_be_reset(decisions[name])}
 
     def _free_clients(self, service: Service, before: Errors, errors: Errors, now: float) -> Errors:
         """Reset the clients of the servers that have just become overdue; return what the table has to follow."""
@@ -109,6 +115,11 @@ class ErrorWatch:
                 "%s: the clients of %s are moved, because it still gives errors", service.name, ", ".join(sorted(names))
             )
             self._resets.free_clients(service, in_use)
+
+
+def _may_be_reset(decision: Decision) -> bool:
+    """A drained server finishes its connections, because a graceful stop makes its health page fail."""
+    return not decision.weight and {ServerReason.DRAINED, ServerReason.LOAD_DRAIN}.isdisjoint(decision.reasons)
 
 
 def _shows_error(task: Task[Any]) -> bool:
