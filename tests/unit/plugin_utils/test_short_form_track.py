@@ -52,6 +52,18 @@ def fails_open(track):
         "{port: 8404, path: /healthz}",
         "{type: https, port: 6443, path: /readyz}",
         "{type: https}",
+        "{unit: haproxy, port: 80, path: /status}",
+        "{unit: nginx, path: /nginx_status}",
+        "{unit: haproxy, port: 8404, path: '/stats;csv'}",
+        "{unit: nginx, port: 443, path: /actuator/health/db}",
+        "{unit: caddy, path: /interactive/promotions}",
+        "{unit: [php8.2-fpm, nginx], port: [80, 443], path: /status}",
+        "{process: haproxy, path: /status}",
+        "[haproxy, {path: /status}]",
+        "{unit: haproxy, path: /health, name: master_lb}",
+        "haproxy@db",
+        "{type: dns, query: db.example.com}",
+        "{unit: unbound, type: dns, query: primary.example.com}",
         "{type: dns, port: 5353, query: example.com}",
         "{port: 9000, path: /check, fail_open: true}",
         "{script: /bin/true, port: 80, fail_open: yes}",
@@ -74,6 +86,14 @@ def test_a_check_of_health_fails_open(track):
         "{port: 8008, path: /primary}",
         "{port: 8008, path: /read-write}",
         "{port: 80, path: /is-master}",
+        "{unit: haproxy, path: /primary}",
+        "{unit: nginx, path: /isPrimary}",
+        "{unit: nginx, path: /ismaster}",
+        "{unit: nginx, path: /check_rw.php}",
+        "{unit: nginx, path: /health/WRITABLE}",
+        "{unit: nginx, path: '/status?role=leader'}",
+        "{unit: haproxy, patroni: true}",
+        "{unit: postgresql, path: /status}",
         "{port: 80, path: '/health?role=leader'}",
         "{port: 80, path: /health, standby_status: 503}",
         "{port: 80, HTTP_GET: {url: [{path: /x}]}}",
@@ -104,11 +124,25 @@ def test_a_check_that_may_ask_for_a_role_fails_closed(track):
         "{port: 8008, path: /}",
         "{port: 8008, path: /health}",
         "{port: 443, path: /v1/sys/health}",
+        "{port: 80, path: /status}",
+        "{unit: gitea, path: /status}",
+        "{unit: haproxy, port: 8008, path: /}",
+        "{unit: haproxy, port: 9200, path: /status}",
+        "{unit: nginx, port: 443, path: /v1/sys/health}",
+        "{unit: nginx, path: /mysqlchk}",
+        "{unit: nginx, path: /whoisleader}",
+        "{unit: nginx, path: /checkactive}",
+        "[mariadb, {path: /status}]",
     ],
 )
 def test_a_unit_port_or_page_that_could_be_either_fails_closed_with_a_warning(track):
     assert not fails_open(track)
     assert list_codes(f"track: {track}") == ["track-fails-closed"]
+
+
+def test_a_proxy_does_not_vouch_for_a_page_that_may_be_the_databases():
+    blocks = read_document("track: {unit: [nginx, postgresql], path: /status}").vrrp_track_checks
+    assert [bool(block.yield_on_failure) for block in blocks] == [False, False]
 
 
 def test_keepalived_fails_open_only_on_request_and_then_preempts():

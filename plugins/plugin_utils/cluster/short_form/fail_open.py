@@ -6,13 +6,16 @@
 A check of health watches an application that is the same on every host. So a host may keep the VIP while the check
 fails on all, and may finish its connections after a move. With a role, either would send writes to the wrong host.
 Any unit, script, port or page can stand for a role, so a check is one of health only if each part is known not to.
+A known program vouches for its page, unless that names a role. `name`, `query` and a unit's instance decide nothing.
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import TYPES, find_type
 
@@ -27,17 +30,22 @@ _PLAIN_PORTS = frozenset((*_WEB_PORTS, *_MAIL_AND_DNS_PORTS, *KUBERNETES_PORTS))
 _PLAIN_PAGE = re.compile(
     r"/?((api(/v\d+)?|actuator|-)/)?(health([-_]?check)?|healthy|healthz|readyz|livez|alive|ping|up|index)?(\.\w+)?/?"
 )
+"""The pages that stand for health even if nothing says which program serves them."""
 _PLAIN_UNIT = re.compile(
     r"(haproxy|nginx|openresty|apache2|httpd|lighttpd|caddy|traefik|envoy|varnish|squid|stunnel4?|php[\d.]*-fpm"
     r"|named|bind9|unbound|dnsmasq|dnsdist|pdns|pdns-recursor|knot|kresd|nsd|coredns|pihole-FTL|AdGuardHome"
     r"|postfix|exim4?|kube-apiserver|kubelet|k3s|rke2-server)(@.*)?\.(service|socket)"
 )
-_DATABASES = r"postgres|pgsql|patroni|mysql|maria|redis|valkey|mongo"
-_ROLE_WORD = re.compile(
-    rf"primary|master|leader|active|replica|standby|slave|writ|role|promot|\b(rw|db)\b|drbd|vault|{_DATABASES}",
-    re.IGNORECASE,
+_DATABASES = re.compile(r"postgres|pgsql|patroni|mysql|maria|redis|valkey|mongo")
+_WITH_ONE_ACTIVE_HOST = re.compile(rf"{_DATABASES.pattern}|drbd|vault")
+_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
+_ROLE = re.compile(
+    r"(is)?(primary|master|leader|active|replica|standby|slave|role|promoted?|rw|(read)?writ(e|er|e?able)|readonly)"
 )
-"""The names of roles, and of programs that have one active host."""
+_PART_OF_ROLE = re.compile(
+    r"primary|master|leader|(?<!inter)active|replica|standby|slave|writ|role|promot(?!ion)|read-only|sys/health"
+)
+"""Inside a longer word, these may or may not mean a role. Vault's sys/health passes only on its active host."""
 _TUNING_KEYS = ("interval", "timeout", "rise", "fall", "init_fail", "yield_after", "weight")
 _CLIENT_KEYS = ("client_port", "virtualhost", "probe")
 _PLAIN_KEYS = frozenset(
@@ -45,38 +53,65 @@ _PLAIN_KEYS = frozenset(
 )
 
 
-def is_health_check(track: Block) -> bool:
-    """Return whether no part of a track can ask for a role."""
-    return not _may_ask_for_role(track) and not find_unknown_part(track)
+class Guess(NamedTuple):
+    """The kind of a check whose user has not named it."""
+
+    is_of_health: bool
+    doubt: str = ""
+    """The key, `unit`, `port` or `path`, of which only the user knows whether it stands for a role."""
+
+
+_HEALTH, _ROLE_CHECK = Guess(is_of_health=True), Guess(is_of_health=False)
+
+
+def guess_kind(track: Block, programs: Sequence[object] = ()) -> Guess:
+    """Return whether a check is one of health. programs: the units and processes that are tracked with it."""
+    kind = find_type(track)
+    page = str(track.get("path", ""))
+    if (kind is not None and kind.has_primary) or not _PLAIN_KEYS.issuperset(track) or _names_role(page):
+        return _ROLE_CHECK
+    if "unit" in track and not _is_known_program(track["unit"]):
+        return _ROLE_CHECK if _runs_on_one_host(str(track["unit"])) else Guess(is_of_health=False, doubt="unit")
+    if kind is None or kind.is_resolver:
+        return _HEALTH
+    is_page_of_known_program = bool(programs) and all(map(_is_known_program, programs))
+    if _may_name_role(page) or not (is_page_of_known_program or _PLAIN_PAGE.fullmatch(page)):
+        return Guess(is_of_health=False, doubt="path")
+    return _HEALTH if str(track.get("port", kind.port)) in _PLAIN_PORTS else Guess(is_of_health=False, doubt="port")
 
 
 def names_database(track: Block) -> bool:
     """Return whether the unit, the process or the port is that of a database. A proxy may have that port too."""
-    if "unit" in track and _PLAIN_UNIT.fullmatch(track_check.unit_name(str(track["unit"]))):
+    if "unit" in track and _is_known_program(track["unit"]):
         return False
     ports = [str(kind.port) for kind in TYPES.values() if kind.has_primary]
-    return str(track.get("port")) in ports or bool(re.search(_DATABASES, str(track.get("unit", track.get("process")))))
+    programs = habits.as_list(track.get("unit", track.get("process")))
+    return str(track.get("port")) in ports or any(_DATABASES.search(str(program)) for program in programs)
 
 
-def find_unknown_part(track: Block) -> str:
-    """Return the key, `unit`, `port` or `path`, of which only the user knows whether it stands for a role; or ''."""
-    if _may_ask_for_role(track):
-        return ""
-    if "unit" in track and not _PLAIN_UNIT.fullmatch(track_check.unit_name(str(track["unit"]))):
-        return "unit"
-    kind = find_type(track)
-    if kind is None or kind.is_resolver:
-        return ""
-    if not _PLAIN_PAGE.fullmatch(str(track.get("path", ""))):
-        return "path"
-    return "" if str(track.get("port", kind.port)) in _PLAIN_PORTS else "port"
+def _is_known_program(name: object) -> bool:
+    return bool(_PLAIN_UNIT.fullmatch(track_check.unit_name(str(name))))
 
 
-def _may_ask_for_role(track: Block) -> bool:
-    """A mount or a target usually stands for the one host that has the shared disk."""
-    kind = find_type(track)
-    if (kind is not None and kind.has_primary) or not _PLAIN_KEYS.issuperset(track):
-        return True
-    if "unit" in track and not track_check.unit_name(str(track["unit"])).endswith((".service", ".socket")):
-        return True
-    return any(_ROLE_WORD.search(str(track.get(key, ""))) for key in ("unit", "path", "name", "query"))
+def _runs_on_one_host(unit: str) -> bool:
+    """Return whether an unknown unit is so clearly a role that the user needs no warning.
+
+    A mount or a target usually stands for the one host that has the shared disk.
+    """
+    is_program = track_check.unit_name(unit).endswith((".service", ".socket"))
+    return not is_program or _names_role(unit) or bool(_WITH_ONE_ACTIVE_HOST.search(unit))
+
+
+def _list_words(text: str) -> list[str]:
+    return [word.lower() for word in _WORD.findall(text)]
+
+
+def _names_role(text: str) -> bool:
+    return any(_ROLE.fullmatch(word) for word in _list_words(text))
+
+
+def _may_name_role(page: str) -> bool:
+    """Return whether a page may ask for a role, as /mysqlchk does. /health/db asks for a shared database's health."""
+    words = _list_words(page)
+    has_database = "db" in words or "pg" in words or bool(_WITH_ONE_ACTIVE_HOST.search(page.lower()))
+    return bool(_PART_OF_ROLE.search(page.lower())) or (has_database and "health" not in words)

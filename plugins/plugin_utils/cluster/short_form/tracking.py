@@ -113,7 +113,7 @@ def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Bl
     if track.fails_open is None and "yield_on_failure" not in track.written:
         if not may_yield or "weight" in track.written:
             return {}
-        if key := fail_open.find_unknown_part(track.written):
+        if key := track.guess.doubt:
             message = (
                 f"this {key} may stand for a role such as the primary, so no host has the VIP while it fails on all,"
                 " and a move ends its connections"

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -35,6 +36,7 @@ class Track(NamedTuple):
     path: str
     fails_open: bool | None
     """None: the user has not said it."""
+    guess: fail_open.Guess
 
     @property
     def host_key(self) -> str:
@@ -48,22 +50,32 @@ class Track(NamedTuple):
             return self.fails_open
         if "yield_on_failure" in self.written:
             return is_on(self.written["yield_on_failure"])
-        if self.host_key == "process":  # a program mostly has the name of its unit
-            names = habits.as_list(self.written["process"])
-            return all(fail_open.is_health_check({"unit": name}) for name in names)
-        return fail_open.is_health_check(self.written)
+        return self.guess.is_of_health
 
 
 def read_tracks(reading: Reading, value: object, path: str) -> list[Track]:
     """Return the checks of a `track`, which is a unit, a port, a mapping, or a list of these."""
+    items = [(_read_item(reading, item, at), at) for item, at in list_items(value if is_on(value) else None, path)]
+    all_programs = [program for written, _place in items for program in _list_programs(written)]
     tracks = []
-    for item, place in list_items(value if is_on(value) else None, path):
-        written = _read_item(reading, item, place)
+    for written, place in items:
         choice = habits.truth(written.pop("fail_open", None))
-        of_host, written = _split_host_keys(reading, written, place)
-        tracks += [Track(_add_type(reading, part, place), place, choice) for part in _split_lists(written) if part]
-        tracks += [Track(part, place, choice) for part in of_host]
+        programs = _list_programs(written) or all_programs
+        of_host, rest = _split_host_keys(reading, written, place)
+        parts = [_add_type(reading, part, place) for part in _split_lists(rest) if part]
+        tracks += [Track(part, place, choice, _guess_kind(part, programs)) for part in (*parts, *of_host)]
     return sorted(tracks, key=lambda track: bool(track.host_key))  # so that these rename no check
+
+
+def _list_programs(written: Block) -> list[object]:
+    return [*habits.as_list(written.get("unit")), *habits.as_list(written.get("process"))]
+
+
+def _guess_kind(written: Block, programs: Sequence[object]) -> fail_open.Guess:
+    if "process" not in written:
+        return fail_open.guess_kind(written, programs)
+    as_units = [{"unit": name} for name in habits.as_list(written["process"])]  # a program mostly has its unit's name
+    return fail_open.Guess(all(fail_open.guess_kind(unit).is_of_health for unit in as_units))
 
 
 def _split_host_keys(reading: Reading, written: Block, path: str) -> tuple[list[Block], Block]:
