@@ -17,6 +17,12 @@ MAX_CLIENTS = 262144
 """How many UDP clients of all VIPs are remembered. Further ones get their replies as without these rules."""
 _CLIENT_TIMEOUT, _DNS_TIMEOUT, _REPLY_TIMEOUT = "120s", "10s", "2s"
 """The first is conntrack's. A DNS client takes a new port for each query, and would fill the set."""
+_SAMPLE = "udp sport & 0xff limit rate 5/second burst 5 packets"
+"""Which requests to the host's own address are noted if their client has not asked a VIP.
+
+A deleted element stays in its hash chain until the kernel collects it, once a second. So a busy flow must not add and
+delete one for each packet. With an allowance for each of 256 classes of ports, it does not use up that of the others.
+"""
 
 
 def reply_from(table: str, vips: Collection[str]) -> tuple[str, ...]:
@@ -31,6 +37,7 @@ def reply_from(table: str, vips: Collection[str]) -> tuple[str, ...]:
         f"add rule inet {table} requests meta l4proto != udp accept",
         f"add chain inet {table} replies {{ type route hook output priority -350; }}",
         f"add rule inet {table} replies meta l4proto != udp accept",
+        f"add set inet {table} sampled {{ type inet_service; flags dynamic; size 512; }}",
     ]
     for family in _FAMILIES:
         if of_family := _select(family, vips):
@@ -67,8 +74,11 @@ def _reply_in_family(table: str, family: str, vips: Sequence[str], size: int) ->
     # A reply to this host's own request would count as a request, and after a move block that port.
     yield f"add rule {table} requests iif lo {family} saddr {every} accept"
     yield f"add rule {table} requests {family} daddr vmap {chains}"
-    yield f"add rule {table} requests update @{direct} {{ {request} }}"
-    yield f"add rule {table} requests {request} @{known} jump {forget}"
+    yield f"add chain {table} {family}_own"
+    yield f"add rule {table} {family}_own update @{direct} {{ {request} }}"
+    yield f"add rule {table} {family}_own goto {forget}"
+    yield f"add rule {table} requests {request} @{known} goto {family}_own"
+    yield f"add rule {table} requests add @sampled {{ {_SAMPLE} }} update @{direct} {{ {request} }}"
 
 
 def _note_client(sets: Collection[str], element: str) -> str:

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import socket
+import time
 
 import pytest
 from finishing_site import VIP6, Site, ask, await_end, stand_by
@@ -91,6 +93,24 @@ def test_a_client_may_change_from_one_vip_to_another(lan, open_socket, port):
     server, client = open_socket(lan.hosts.d1, port), open_socket(lan.hosts.client)
     for address in (SECOND_VIP, VIP, SECOND_VIP, "10.0.0.1", "10.0.0.1", SECOND_VIP):
         assert exchange(client, server, address) == [address]
+
+
+@pytest.mark.parametrize(("vip", "own"), [(VIP, "10.0.0.1"), (VIP6, "fd00::1")])
+def test_a_busy_flow_to_the_own_address_is_hardly_ever_noted_and_confuses_no_client(lan, open_socket, vip, own):
+    d1, family = lan.hosts.d1, "ip6" if ":" in vip else "ip"
+    server, busy, new = open_socket(d1, VPN_PORT), *(open_socket(lan.hosts.client, port) for port in (4001, 4002))
+    noted = f"udp dport 4001 {family} daddr . udp dport . udp sport @{family}_direct"
+    chain = "inet lvs_agent_replies count"
+    d1.run("nft", f"add chain {chain} {{ type filter hook output priority -400; }}; add rule {chain} {noted} counter")
+    began = time.monotonic()
+    assert {source for _turn in range(5000) for source in exchange(busy, server, own)} == {own}
+    allowed = 10 * (2 + time.monotonic() - began)
+    assert exchange(new, server, own, vip) == [own, vip]
+    for addresses in ([vip], [own, vip], [own], [vip]):
+        assert exchange(busy, server, *addresses) == addresses
+    count = int(re.search(r"packets (\d+)", d1.run("nft", f"list chain {chain}"))[1])
+    d1.run("nft", f"flush chain {chain}; delete chain {chain}")
+    assert 0 < count <= allowed
 
 
 def test_a_request_passes_no_more_rules_with_a_hundred_vips_than_with_one():
