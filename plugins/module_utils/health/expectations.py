@@ -64,10 +64,22 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         "own_device": bool(instance.use_vmac or instance.use_ipvlan),
         "trackers": list(dict.fromkeys(_list_trackers(document, instance))),
     }
-    client_ports = map(client_checks.describe_client_port, track_check.list_checks_of(document, instance))
+    blocks = [block for block in track_check.list_checks_of(document, instance) if not _is_ambiguous(document, block)]
+    client_ports = map(client_checks.describe_client_port, blocks)
     if ports := [port for port in client_ports if port is not None]:
         router["client_ports"] = ports
     return router
+
+
+def _is_ambiguous(document: model.Document, block: model.VrrpTrackCheck) -> bool:
+    """Whether a guessed port has several floating IPs of one family. Some may be meant for other applications."""
+    if not block.client_port_guessed or (block.probe and block.probe.port):
+        return False
+    instances = [one for one in document.vrrp_instances if any(line.name == block.name for line in one.track_check)]
+    vips = {_normalise(item.address) for one in instances for item in one.virtual_ipaddress}
+    vips -= {_normalise(server.address) for server in document.virtual_servers if server.address}
+    families = [":" in vip for vip in vips if not vip.startswith("fe80:")]
+    return len(families) > len(set(families))
 
 
 def _list_trackers(document: model.Document, instance: model.VrrpInstance) -> Iterator[str]:

@@ -22,6 +22,11 @@ def list_blocks(config: Block, keyword: str) -> list[Block]:
     return [block for block in blocks if isinstance(block, dict)]
 
 
+def list_members(sync_group: Block) -> list[str]:
+    """Return the names of a sync group's instances."""
+    return [name for item in habits.as_list(sync_group.get("group")) for name in str(item).split()]
+
+
 def list_named_hosts(service: Block, known: Inventory) -> list[str]:
     """Return the hosts of the inventory that a service names."""
     return [host for hosts in _resolve_servers(service, known) for host in hosts or ()]

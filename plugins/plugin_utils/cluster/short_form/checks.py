@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
 from ansible_collections.lvs.cluster.plugins.module_utils.network import SSH_PORTS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     get_options,
+    has_key,
     is_on,
     override,
 )
@@ -73,7 +74,7 @@ def ask_for_page(word: str, written: Block) -> Block:
     elif "path" not in written:
         url["status_code"] = list(_FRONT_PAGE_STATUSES)
     # The name can also stand in the check, or in a real server.
-    has_name = word == "SSL_GET" and any(f"'{key}':" in str(written) for key in ("virtualhost", "sni_name"))
+    has_name = word == "SSL_GET" and (has_key(written, "virtualhost") or has_key(written, "sni_name"))
     return {word: {"enable_sni": True, "reject_expired": True, "url": [url]} if has_name else {"url": [url]}}
 
 

@@ -9,16 +9,17 @@ load, only the connection's entry knows it. So a backup must get each entry at o
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.failover import PROMPT_MAXLEN
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks, list_members
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import get_options, is_on
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import find_type
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType
 
 IDLE_TIMEOUT = 7800
 """Seconds. Linux sends its first TCP keepalive after 7,200, and so long a timer can be over five minutes late."""
@@ -35,24 +36,25 @@ def needs_hash(config: Block) -> bool:
     if not is_on(config.get("peer_link")) or habits.truth(settings.get("lvs_sync_daemon", True)) is False:
         return True
     # Without multicast the peer link brings the connections, but only to a director that has no clients of its own.
-    move_apart = len(instances) > 1 and not list_blocks(config, "vrrp_sync_group")
+    names = {str(instance.get("name")) for instance in instances}
+    is_one_group = any(names.issubset(list_members(group)) for group in list_blocks(config, "vrrp_sync_group"))
+    move_apart = len(instances) > 1 and not is_one_group
     all_serve = move_apart or any(is_on(instance.get("active_active")) for instance in instances)
     return all_serve and any(is_on(instance.get("unicast_peer")) for instance in instances)
 
 
-def add_settings(config: Block, services: object) -> None:
-    """Complete global_defs if some TCP service depends on its entries. services: as the user has written them."""
+def add_settings(config: Block, kinds: Sequence[ServiceType]) -> None:
+    """Complete global_defs if some TCP service depends on its entries. kinds: the types of `services`."""
     blocks = list_blocks(config, "virtual_server")
     tcp_blocks = [block for block in blocks if str(block.get("protocol", "TCP")).upper() == "TCP"]
     needs_entries = not all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks)
     # Only a client that has an entry can be reset when its primary fails.
-    if not services or not (needs_entries or any(is_on(block.get("one_primary")) for block in tcp_blocks)):
+    if not kinds or not (needs_entries or any(is_on(block.get("one_primary")) for block in tcp_blocks)):
         return
     if needs_entries and ("lvs_sync_daemon" in get_options(config, "global_defs") or _derives_sync_daemon(config)):
         _add_options(config, "lvs_sync_daemon", {"maxlen": PROMPT_MAXLEN})
     # The timeout holds for all services, and keeps the entries of vanished clients too. Web sites have many of those.
-    kinds = [find_type(service) for service in habits.as_list(services) if isinstance(service, dict)]
-    if any(kind and kind.has_idle_clients for kind in kinds):
+    if any(kind.has_idle_clients for kind in kinds):
         _add_options(config, "lvs_timeouts", {"tcp": IDLE_TIMEOUT})
 
 

@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
     get_options,
+    has_key,
     is_on,
     list_items,
 )
@@ -78,21 +79,22 @@ def _add_pings(reading: Reading, config: Block, items: Sequence[tuple[object, st
     settings = config.get("global_defs") or {}
     if isinstance(settings, dict):  # or the reader refuses it
         key = "ping_node" if "ping_node" in settings else "ping_nodes"
-        config["global_defs"] = {**settings, key: [*habits.as_list(settings.get(key) or []), *addresses]}
+        known = habits.as_list(settings.get(key) or [])
+        config["global_defs"] = {**settings, key: [*known, *(one for one in addresses if one not in known)]}
         reading.places.setdefault(f"{reading.root}.global_defs.{key}", items[0][1])
     return {}
 
 
 def check_fit(reading: Reading, description: Block, tracks: Sequence[Track], vips: Sequence[Vip]) -> None:
     """Refuse or warn of a track that cannot work for these addresses."""
-    has_units = any(vip.keywords.get("run") for vip in vips)
+    has_units = any(vip.units for vip in vips)
     for track in tracks:
         path = f"{track.path}.{track.host_key}"
         if track.host_key == "ping" and is_on(track.written["ping"]) and not reading.has_keepalived:
             if vips[0].track is not None:
                 remedy = "write it in the `track` beside `vip`, or write `global_defs: {ping_nodes: [ADDRESS]}`"
                 reading.refuse("bad-value", path, "the agent compares pings for all VIPs together", remedy)
-            elif not is_on(description.get("peer_link", True)) and "peer_key" not in str(description):
+            elif not is_on(description.get("peer_link", True)) and not has_key(description, "peer_key"):
                 message = "the hosts compare their pings over the peer link"
                 reading.refuse("bad-value", path, message, "remove `peer_link: false`")
         elif has_units and track.host_key == "interface" and track.fails_open is None:

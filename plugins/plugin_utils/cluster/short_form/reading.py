@@ -82,6 +82,13 @@ def get_options(written: Block, word: str) -> Block:
     return options if isinstance(options, dict) else {}
 
 
+def has_key(value: object, key: str) -> bool:
+    """Return whether a mapping, or any mapping inside it, has this key."""
+    if isinstance(value, dict):
+        return key in value or any(has_key(part, key) for part in value.values())
+    return isinstance(value, (list, tuple)) and any(has_key(part, key) for part in value)
+
+
 def is_on(value: object) -> bool:
     """Return whether a keyword is present, and not switched off."""
     return value not in (None, 0, "0") and habits.truth(value) is not False

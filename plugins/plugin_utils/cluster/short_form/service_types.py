@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import nearest
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks
@@ -90,6 +91,7 @@ ONE_PRIMARY: Keywords = {
 }
 _NAMES = {"UDP": _QUERIES, "TCP": {**_CONNECTIONS, **_QUERY_TIMERS}}
 _DATABASE = ServiceType(None, {"TCP": {**ONE_PRIMARY, **_HOST_CHECK}}, has_idle_clients=True, has_primary=True)
+_AGENT_CHECKS = frozenset(check.keyword for check in model.OWN_CHECKS)
 _PAGE = ("path", "status_code")
 _ACCOUNT = ("login", "password", "database")
 
@@ -151,7 +153,9 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
     _warn_of_replaced_keys(reading, kind.check, written, path)
     if kind.needs_login:
         _require_primary_check(reading, kind, written, path)
-    elif kind.has_primary and reading.has_keepalived and checks.list_own_checks(written) in ([], [kind.check]):
+    elif (
+        reading.has_keepalived and kind.check in _AGENT_CHECKS and checks.list_own_checks(written) in ([], [kind.check])
+    ):
         _refuse_keepalived(reading, kind, path)
     return kind
 
@@ -193,7 +197,9 @@ def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, 
 
 
 def _refuse_keepalived(reading: Reading, kind: ServiceType, path: str, other_ways: str = "") -> None:
-    message = f"keepalived does not run {kind.check}, so a replica would get the writes"
+    harm = "a replica would get the writes" if kind.has_primary else "a failed server would keep its clients"
+    message = f"keepalived does not run {kind.check}, so {harm}"
     own_check = "in place of `type` a `script`" if ".track" in path else "a MISC_CHECK"
-    remedy = f"use director_engine: agent, or {other_ways}{own_check} that passes only on the primary"
+    wanted = "the primary" if kind.has_primary else "a working server"
+    remedy = f"use director_engine: agent, or {other_ways}{own_check} that passes only on {wanted}"
     reading.refuse("agent-only", path, message, remedy)

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested, shape_of
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.networks import list_vips, parse_vip
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     checks,
     connections,
@@ -37,6 +39,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.ser
 )
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.networks import Address
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 _OF_HASH = ("mh_port", "mh_fallback")
@@ -58,38 +61,74 @@ _ONLY_FOR = {
 """In a type with both protocols, these keywords go to only one of them."""
 
 
-def add_service(reading: Reading, config: Block, written: object, path: str, vips: Sequence[str], method: str) -> None:
-    """Add a virtual server for each VIP and protocol of a service. method: the cluster's default of lvs_method."""
+class Service(NamedTuple):
+    """An item of `services`, for one port of its list."""
+
+    kind: ServiceType
+    written: Block
+    path: str
+    heads: list[tuple[Block, str]]
+    """The key `address` of each of its virtual servers, with the place that it comes from."""
+    has_one_primary: bool
+
+
+def read_services(reading: Reading, value: object, vips: Sequence[str]) -> list[Service]:
+    """Return the items of `services` whose type is known. vips: the addresses of an item that names none."""
+    items = list_items(value, f"{reading.root}.services")
+    return [service for written, path in items for service in _read_item(reading, written, path, vips)]
+
+
+def _read_item(reading: Reading, written: object, path: str, vips: Sequence[str]) -> list[Service]:
     if not isinstance(written, dict):
         remedy = "write a mapping such as {type: http, real_servers: web}"
         reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
-        return
+        return []
     if _is_by_name(written):
         remedy = "write a list, in which each service begins with `- type: ...`. Its name can be `snmp_name`"
         reading.refuse("bad-value", path, "a list is expected here, not a mapping with names as keys", remedy)
-        return
+        return []
     if isinstance(written.get("port"), list) and written["port"] and not any(map(is_nested, written["port"])):
-        for port in written["port"]:
-            add_service(reading, config, {**written, "port": port}, path, vips, method)
-        return
+        return [one for port in written["port"] for one in _read_item(reading, {**written, "port": port}, path, vips)]
     hints.check_keys(reading, written, path, keys.OF_SERVICE, [*list_keywords(model.VirtualServer), *CHECKS])
     kind = read_type(reading, written, path)
     if kind is None:
-        return
+        return []
     _require_values(reading, kind, written, path)
     has_one_primary = primaries.has_one_primary(kind, written, has_keepalived=reading.has_keepalived)
     if has_one_primary:
         primaries.warn_of_pair(reading, kind, written, path)
+    return [Service(kind, written, path, _list_addresses(reading, written, path, vips), has_one_primary)]
+
+
+def find_balanced(services: Sequence[Service], config: Block, vips: Sequence[Address]) -> set[Address]:
+    """Return the VIPs that have a service, or a virtual server of the long form.
+
+    A firewall mark, a range, or an address that is no instance's may depend on any of the VIPs, so all count then.
+    """
+    blocks = [head or service.written for service in services for head, _origin in service.heads]
+    blocks += list_blocks(config, "virtual_server")
+    groups = {str(group.get("name")): group.get("members") for group in list_blocks(config, "virtual_server_group")}
+    members = [member for block in blocks for member in habits.as_list(groups.get(str(block.get("group"))) or block)]
+    texts = {str(member.get("address") if isinstance(member, dict) else member) for member in members}
+    addresses = {parse_vip(habits.split_endpoint(text)[0]) for text in texts}
+    of_long_form = {vip for instance in list_blocks(config, "vrrp_instance") for vip in list_vips(instance)}
+    are_all_known = addresses <= {*vips, *of_long_form}
+    return {vip for vip in vips if vip in addresses or not are_all_known}
+
+
+def add_service(reading: Reading, config: Block, service: Service, method: str) -> None:
+    """Add a virtual server for each VIP and protocol of a service. method: the cluster's default of lvs_method."""
+    kind, written, path = service.kind, service.written, service.path
     protocols = list(kind.keywords)
     if "protocol" in written:
         chosen = str(written["protocol"]).upper()
         protocols = [chosen if chosen in protocols else protocols[0]]
-    for head, origin in _list_addresses(reading, written, path, vips):
+    for head, origin in service.heads:
         for protocol in protocols:
             own = _select_keywords(written, [other for other in protocols if other != protocol])
             values = respell(own, model.VirtualServer)
             defaults = {**head, **_list_defaults(reading, kind, protocol, written, method)}
-            if has_one_primary:
+            if service.has_one_primary:
                 _follow_one_primary(defaults, protocol)
                 defaults.update(primaries.limit_wrong_replies(written, "connect_timeout"))
             if defaults["lvs_sched"] == "wlc" and _uses_hash(config, values, has_keepalived=reading.has_keepalived):
@@ -97,8 +136,8 @@ def add_service(reading: Reading, config: Block, written: object, path: str, vip
             precedence.yield_to_keywords(defaults, values)
             _adapt_defaults(defaults, values, has_keepalived=reading.has_keepalived)
             precedence.warn_of_defaults(reading, defaults, values, path)
-            service = checks.merge_keywords(defaults, own, model.VirtualServer)
-            long_path = reading.append_block(config, "virtual_server", service, path)
+            block = checks.merge_keywords(defaults, own, model.VirtualServer)
+            long_path = reading.append_block(config, "virtual_server", block, path)
             for word in defaults.keys() - own.keys() - set(CHECKS):
                 reading.places[f"{long_path}.{word}"] = origin if word == "address" else path
             checks.note_places(reading, written, path, long_path)

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     checks,
@@ -17,10 +18,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     keys,
     primaries,
 )
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, has_key, is_on
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
-    ServiceType,
-    find_type,
     read_type,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
@@ -46,7 +45,7 @@ def add_trackers(
     """Add the blocks that examine the services. Returns the keywords that the instances get for them.
 
     name: that of the first block. may_yield: the instances can give up their clients without a FAULT.
-    is_service_address: clients reach the tracked application on each of the VIPs.
+    is_service_address: clients reach the tracked application on some of the VIPs.
     """
     keywords: Block = {}
     for number, track in enumerate(tracks, 1):
@@ -56,9 +55,9 @@ def add_trackers(
             continue
         defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
         may_guess = is_service_address and not reading.has_keepalived and "client_port" not in track.written
-        if may_guess and (port := _find_client_port(track.written)):
+        if may_guess and (port := _find_client_port(track)):
             defaults.update(client_port=port, client_port_guessed=True)
-        kind = find_type(track.written)
+        kind = track.kind
         may_elect = may_yield and "weight" not in track.written and not track.fails_open
         if may_elect and primaries.has_one_primary(kind, track.written, has_keepalived=reading.has_keepalived):
             defaults["one_primary"] = True
@@ -75,7 +74,7 @@ def _extend(keywords: Block, more: Block) -> None:
 
 def adapt_to_units(reading: Reading, track: Track, units: Sequence[str]) -> Track:
     """Beside `run`, a port or one of its units is asked only on the holder, and so stands for no role."""
-    written, kind = track.written, find_type(track.written)
+    written, kind = track.written, track.kind
     if not units or track.fails_open is not None or not written.keys().isdisjoint(("yield_on_failure", "weight")):
         return track
     if "script" in written:
@@ -123,10 +122,11 @@ def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Bl
     return _YIELDING if track.is_of_health else {}
 
 
-def _find_client_port(written: Block) -> object:
+def _find_client_port(track: Track) -> object:
     """Return the tracked port, which clients probably use too, or None."""
-    kind = find_type(written)
-    return None if kind is None or "connect_ip" in str(written) else written.get("port", kind.port)
+    if track.kind is None or has_key(track.written, "connect_ip"):
+        return None
+    return track.written.get("port", track.kind.port)
 
 
 def _add_tracker(reading: Reading, config: Block, track: Track, written: Block, name: str) -> Block:
@@ -173,7 +173,7 @@ def _add_conditions(reading: Reading, config: Block, written: Block, path: str, 
     block = checks.merge_keywords(defaults, own, model.VrrpTrackCheck)
     if "port" in written:
         block = checks.set_port(block, written["port"])
-    if reading.has_keepalived and _fits_scripts(kind, written):
+    if reading.has_keepalived and _fits_scripts(block, written):
         return {"track_script": _add_scripts(reading, config, block, own, path)}
     long_path = reading.append_block(config, "vrrp_track_check", block, path)
     checks.note_places(reading, written, path, long_path)
@@ -182,10 +182,14 @@ def _add_conditions(reading: Reading, config: Block, written: Block, path: str, 
     return {**of_instance, "track_check": [block["name"]]}
 
 
-def _fits_scripts(kind: ServiceType | None, written: Block) -> bool:
-    """Otherwise cluster/agent_only.py refuses the tracked check, and names the nearest script."""
+def _fits_scripts(block: Block, written: Block) -> bool:
+    """Return whether scripts can do all that a vrrp_track_check does.
+
+    Otherwise cluster/agent_only.py refuses the tracked check, and names the nearest script.
+    """
     known = {"type", "unit", "port", "path", "patroni", *SCRIPT_KEYS}
-    return known.issuperset(written) and (kind is None or "UDP" not in kind.keywords)
+    has_script_for_each_check = all(word in ("TCP_CHECK", "HTTP_GET", "SSL_GET") for word in CHECKS if word in block)
+    return known.issuperset(written) and has_script_for_each_check
 
 
 def _add_scripts(reading: Reading, config: Block, block: Block, own: Block, path: str) -> list[str]:

@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.rea
     list_items,
     list_keywords,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType, find_type
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
@@ -42,6 +43,11 @@ class Track(NamedTuple):
     def host_key(self) -> str:
         """`process`, `interface` or `ping`, if it has that in place of a check; or ''."""
         return next((key for key in keys.OF_HOST if key in self.written), "")
+
+    @property
+    def kind(self) -> ServiceType | None:
+        """The type of service on its port."""
+        return find_type(self.written)
 
     @property
     def is_of_health(self) -> bool:

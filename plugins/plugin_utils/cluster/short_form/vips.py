@@ -18,9 +18,11 @@ from typing import TYPE_CHECKING, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import hints, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
+    is_on,
     list_items,
     list_keywords,
     override,
@@ -48,11 +50,31 @@ class Vip(NamedTuple):
     track: object = None
     """Its own `track`, as written."""
     dev: str = ""
+    is_balanced: bool = False
+    """Whether a virtual server may have this address. If not, it is a floating IP."""
+    has_preference: bool = False
+    """Whether it has an order of directors of its own."""
+    is_active_active: bool = False
 
     @property
     def keywords(self) -> Block:
         """All that the user has written for its instance."""
         return override(self.inherited, self.own, model.VrrpInstance)
+
+    @property
+    def name(self) -> str:
+        """That of its instance."""
+        return str(self.keywords.get("name", f"VIP_{self.address}"))
+
+    @property
+    def moves_alone(self) -> bool:
+        """Whether it stays out of the sync group of the VIPs with the same `track`."""
+        return self.has_preference or self.is_active_active
+
+    @property
+    def units(self) -> list[str]:
+        """Those of `run`."""
+        return [str(unit) for unit in habits.as_list(self.keywords.get("run") or [])]
 
 
 def read_vips(reading: Reading, description: Block, key: str, common: Block) -> list[Vip]:
@@ -77,14 +99,30 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
                 "bad-value", f"{path}.dev", "this is not the name of one interface", "write one such as eth1"
             )
         prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
-        vips.append(Vip(parsed.ip, prefix, own, common, path, track, str(dev)))
-        if "virtual_ipaddress" in vips[-1].keywords:
+        vip = Vip(parsed.ip, prefix, own, common, path, track, str(dev))
+        has_preference, is_active_active = (
+            "directors" in own or "priority" in own,
+            is_on(vip.keywords.get("active_active")),
+        )
+        vips.append(vip._replace(has_preference=has_preference, is_active_active=is_active_active))
+        if "virtual_ipaddress" in vip.keywords:
             remedy = f"list all addresses in {key}"
             reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
         if key == "gateway" and "unicast_peer" not in own and _has_address(common.get("unicast_peer")):
             remedy = f"write `unicast_peer: directors`, or `gateway: {{address: {text}, unicast_peer: [ADDRESS, ...]}}`"
             reading.refuse("missing-keyword", path, "unicast_peer has only the addresses for the VIP's network", remedy)
     return vips
+
+
+def join(vips: Sequence[Vip]) -> list[Vip]:
+    """Return the addresses of a cluster with a gateway. Clients pass several of them, so they are alike."""
+    is_balanced = any(vip.is_balanced for vip in vips)
+    has_preference = any(vip.has_preference for vip in vips)
+    is_active_active = any(vip.is_active_active for vip in vips)
+    return [
+        vip._replace(is_balanced=is_balanced, has_preference=has_preference, is_active_active=is_active_active)
+        for vip in vips
+    ]
 
 
 def _has_address(peers: object) -> bool:
@@ -102,32 +140,29 @@ def derive_vrid(address: ipaddress.IPv4Address | ipaddress.IPv6Address) -> int:
     return address.packed[-1] or _HIGHEST_VRID
 
 
-def add_instances(reading: Reading, config: Block, vips: Sequence[Vip], defaults: Block) -> list[Block]:
-    """Add the instances of these addresses, and return them."""
-    instances: list[Block] = []
-    for members in _group_by_instance(vips):
-        first = members[0]
-        vrid = derive_vrid(first.address)
-        addresses = [_format_address(vip) for vip in members]
-        origins = [vip.path for vip in members]
-        if first.address.version == 6 and not first.address.is_link_local:  # RFC 9568, 5.2.9
-            addresses.insert(0, str(_LINK_LOCAL + zlib.crc32(first.address.packed)))
-            origins.insert(0, first.path)
-        derived = {"name": f"VIP_{first.address}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
-        instance = override(_adapt_defaults(derived, first.keywords), first.keywords, model.VrrpInstance)
-        instance["virtual_ipaddress"] = addresses
-        if any(other["name"] == instance["name"] for other in instances):
-            instance["name"] = f"{instance['name']}_{first.address}"
-        path = reading.append_block(config, "vrrp_instance", instance, first.path)
-        for word in instance.keys() - first.own.keys():
-            reading.places[f"{path}.{word}"] = f"{reading.root}.{word}" if word in first.inherited else first.path
-        for number, origin in enumerate(origins):
-            reading.places[f"{path}.virtual_ipaddress[{number}]"] = origin
-        instances.append(instance)
-    return instances
+def add_instance(reading: Reading, config: Block, members: Sequence[Vip], defaults: Block) -> Block:
+    """Add the instance of these addresses, and return it."""
+    first = members[0]
+    vrid = derive_vrid(first.address)
+    addresses = [_format_address(vip) for vip in members]
+    origins = [vip.path for vip in members]
+    if first.address.version == 6 and not first.address.is_link_local:  # RFC 9568, 5.2.9
+        addresses.insert(0, str(_LINK_LOCAL + zlib.crc32(first.address.packed)))
+        origins.insert(0, first.path)
+    derived = {"name": f"VIP_{first.address}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
+    instance = override(_adapt_defaults(derived, first.keywords), first.keywords, model.VrrpInstance)
+    instance["virtual_ipaddress"] = addresses
+    if any(other.get("name") == instance["name"] for other in list_blocks(config, "vrrp_instance")):
+        instance["name"] = f"{instance['name']}_{first.address}"
+    path = reading.append_block(config, "vrrp_instance", instance, first.path)
+    for word in instance.keys() - first.own.keys():
+        reading.places[f"{path}.{word}"] = f"{reading.root}.{word}" if word in first.inherited else first.path
+    for number, origin in enumerate(origins):
+        reading.places[f"{path}.virtual_ipaddress[{number}]"] = origin
+    return instance
 
 
-def _group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
+def group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
     """Addresses of one family share an instance only if the user has given them one VRID and the same keywords."""
     groups: dict[object, list[Vip]] = {}
     for vip in vips:
