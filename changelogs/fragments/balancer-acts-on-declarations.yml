@@ -1,3 +1,7 @@
 bugfixes:
   - A drained server keeps its connections when its health page begins to give errors, as in a graceful stop. So does a server that has
     weight 0, or that has left the file or DNS before its errors began. ``bad_response_timeout`` used to reset them after 24 seconds.
+  - Requests revert a change only if their sender saw them served before it. Every error of a page in ``probe`` counts, also status 429.
+breaking_changes:
+  - An error or a timeout of ``/`` no longer reverts a change unless a check or ``probe`` names that page. The verdict still reports it, and a
+    request that no longer gets a connection still reverts. To let the page decide, write ``probe`` with ``path`` ``/`` in the service.

@@ -11,6 +11,8 @@ from __future__ import annotations
 import enum
 from typing import TYPE_CHECKING, NamedTuple
 
+from .records import BAD_RESPONSE, TIMEOUT
+
 if TYPE_CHECKING:
     from ..health.records import AgentView, ClientCheck, Service
     from .records import Symptom
@@ -65,6 +67,7 @@ class RequestFacts(NamedTuple):
     """The file names no virtual host, so the request has the VIP as its Host."""
     guesses_page: bool = False
     """It is for a front page that no check requests, or for a floating resolver, which may admit only clients."""
+    is_dns: bool = False
 
 
 class Facts(NamedTuple):
@@ -104,6 +107,12 @@ class Facts(NamedTuple):
         """Whether the requests failed only after their handshakes."""
         return self.symptom.has_connected
 
+    @property
+    def fails_only_guessed_page(self) -> bool:
+        """Whether the servers took the connections, and then failed a request for a page that nobody has named."""
+        is_guess = self.request.guesses_page and not self.request.is_dns
+        return is_guess and self.has_connected and self.result in (BAD_RESPONSE, TIMEOUT)
+
 
 def describe_request(service: Service, port: int) -> RequestFacts:
     """Return the facts about the probe's request to one port of a service."""
@@ -119,7 +128,8 @@ def describe_request(service: Service, port: int) -> RequestFacts:
 def describe_floating_request(check: ClientCheck) -> RequestFacts:
     """Return the facts about the probe's request to a port of a floating IP."""
     is_guess = check.get("is_named") is False
-    return RequestFacts(guesses_host=is_guess and not check.get("host"), guesses_page=is_guess)
+    is_dns = check.get("protocol") == "dns"
+    return RequestFacts(guesses_host=is_guess and not check.get("host"), guesses_page=is_guess, is_dns=is_dns)
 
 
 def add_agent_view(facts: Facts, view: AgentView, service: str, probe: str) -> Facts:

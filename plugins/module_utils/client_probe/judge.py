@@ -4,7 +4,8 @@
 """Decides whether failed requests of the client probe mean that clients fail; pure.
 
 They do, unless one of the excuses in `_RULES` applies. Each excuse can hide a real outage, so all of them are in this
-file. The verdict, a watched change, `status` and `doctor` only collect the facts, and keep their own timers.
+file. The verdict, `status` and `doctor` only collect the facts, and keep their own timers. They only report: a change
+is reverted by comparing what each sender saw before and after it, and no guess in this file has a say in that.
 """
 
 from __future__ import annotations
@@ -100,11 +101,14 @@ def _excuse_server(facts: Facts, server: ServerFacts) -> Excuse | None:
 
 
 def _excuse_rate_limit(facts: Facts) -> Excuse | None:
-    """nginx limits with status 503. An unavailable server fails its check too, or every request for another page."""
+    """nginx limits with status 503. An unavailable server fails its check too, or every request for another page.
+
+    Every error of a page that the user has named counts. For any other page, status 429 is no failure.
+    """
     may_be_limit = facts.symptom.status == 503 and facts.checks is Checks.PASS
     is_unnamed = facts.request.repeats_check or facts.request.guesses_page
-    if facts.symptom.status == 429 or (may_be_limit and is_unnamed and facts.is_partial):
-        return Excuse(f"has met a rate limit ({facts.detail})", may_hide_outage=False)
+    if may_be_limit and is_unnamed and facts.is_partial:
+        return Excuse(f"has met a rate limit ({facts.detail})")
     if may_be_limit and facts.request.repeats_check:
         remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
         return Excuse(f"may have met a rate limit that its health checks use up ({facts.detail})", remedy)

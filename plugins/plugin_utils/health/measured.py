@@ -40,7 +40,8 @@ class Evidence(NamedTuple):
     counted: the measurements that count, each with the host that made it.
     reason: why there are none.
     grades: NONE_SERVED, SOME_SERVED or ALL_SERVED for each host that sent requests, to compare it with itself after a
-        change. Failures that do not count are included, unless the rules can tell instead.
+        change. Failures with an excuse are included, unless the rules can tell instead. Of a request for a page that
+        nobody has named, only the connection is graded.
     remedy: how to get certainty, if `reason` is only a guess.
     """
 
@@ -48,6 +49,8 @@ class Evidence(NamedTuple):
     reason: str
     grades: dict[str, int]
     remedy: str = ""
+    declared_grade: int | None = None
+    """Like `grade`, but without the failures of a page that nobody has named."""
 
     @property
     def grade(self) -> int | None:
@@ -77,30 +80,35 @@ def weigh_evidence(
     counted = []
     at_servers = []
     excused: list[tuple[str, Excuse]] = []
-    comparable: dict[str, list[Measurement]] = {}
+    declared: dict[str, list[Measurement]] = {}
+    best_grade = ALL_SERVED
     for host, measurement in survey.measurements.get(name, ()):
-        excuse = None
+        excuse, graded = None, measurement
         if measurement["result"] == NOT_MEASURED:
             excuse = Excuse(measurement["detail"], may_hide_outage=False)
         elif measurement["result"] != SERVED:
-            excuse = find_excuse(collect_facts(survey, host, measurement, service, masters, paths))
+            facts = collect_facts(survey, host, measurement, service, masters, paths)
+            excuse = find_excuse(facts)
+            if facts.fails_only_guessed_page:
+                graded = {**measurement, "result": SERVED, "served": measurement["sent"]}
         if excuse:
             excused.append((host, excuse))
         elif "server" in measurement:
             at_servers.append((host, measurement))
+            # A failing server counts against every sender, wherever the scheduler has led that sender's own requests.
+            best_grade = min(best_grade, _grade([graded]))
         else:
             counted.append((host, measurement))
         if "server" not in measurement and (excuse is None or excuse.may_hide_outage):
-            comparable.setdefault(host, []).append(measurement)
+            declared.setdefault(host, []).append(graded)
 
-    # A failing server counts against every sender, wherever the scheduler has led that sender's own requests.
-    best_grade = SOME_SERVED if at_servers else ALL_SERVED
-    grades = {host: min(best_grade, _grade(measurements)) for host, measurements in comparable.items()}
+    grades = {host: min(best_grade, _grade(measurements)) for host, measurements in declared.items()}
     if "probe-failed" in survey.ignored:
         grades = {}
     if counted or at_servers:
-        of_clients = [(host, measurement) for host, measurement in counted if host not in survey.expected]
-        return Evidence((of_clients or counted) + at_servers, "", grades)
+        counted = [(host, measurement) for host, measurement in counted if host not in survey.expected] or counted
+        declared_grade = min(best_grade, _grade([one for host, _measurement in counted for one in declared[host]]))
+        return Evidence(counted + at_servers, "", grades, declared_grade=declared_grade)
     remedy = next((excuse.remedy for _host, excuse in excused if excuse.remedy), "")
     return Evidence([], _explain_lack_of_evidence(survey, service, excused), grades, remedy)
 
@@ -116,7 +124,9 @@ def _explain_lack_of_evidence(survey: Survey, service: Service | None, excused: 
 def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_check: bool = True) -> list[Finding]:
     """Return the findings of the probe about one service. is_explained: a rule has a finding about it."""
     if failures := evidence.describe_failures():
-        if served := [host for host, grade in evidence.grades.items() if grade == ALL_SERVED]:
+        failing = {host for host, measurement in evidence.counted if measurement["result"] != SERVED}
+        served = [host for host, grade in evidence.grades.items() if grade == ALL_SERVED and host not in failing]
+        if served and evidence.grade == evidence.declared_grade:
             failures += f"; those from {join_names(served)} were served"
         remedy = "the other findings give the likely cause" if is_explained else ""
         if any(read_symptom(measurement).kind is FailureKind.EXPIRED for _host, measurement in evidence.counted):

@@ -4,7 +4,8 @@
 """Compares the services of a cluster before and after a change, to decide whether it is reverted; pure.
 
 Only what worked counts, so a site that is down can always be repaired. A service may be removed, unless a failing one
-takes its place. A failure that the change cannot have caused does not count.
+takes its place. A failure that the change cannot have caused does not count, nor does that of a page which nobody has
+named. Each sender of requests is compared with itself.
 """
 
 from __future__ import annotations
@@ -17,7 +18,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptan
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import TIMEOUT
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Member
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
-from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured
 
@@ -38,7 +38,7 @@ class Before(TypedDict):
     servers: the addresses of the real servers in the masters' tables.
     active: those among them that got clients.
     has_server: one of these was no sorry server.
-    grade, grades: see measured.Evidence.
+    grade, grades: `declared_grade` and `grades` of measured.Evidence.
     errors: `HOST CODE` for each error of the rules. HOST is `master` for whichever director gets the clients.
     """
 
@@ -187,7 +187,7 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
         "servers": [],
         "active": [],
         "has_server": health.service is None,
-        "grade": health.evidence.grade,
+        "grade": health.evidence.declared_grade,
         "grades": health.evidence.grades,
         "errors": _list_rule_errors(health),
     }
@@ -197,9 +197,6 @@ def _record_service(survey: Survey, name: str, health: ServiceHealth) -> Before:
         if running is None or health.service is None:
             continue
         _add_table(before, running, health.service, health.evidence)
-        if _has_bypassed_probe(report["table"], running, health.service, health.evidence):
-            before["grade"] = None
-            before["grades"] = {}
     return before
 
 
@@ -216,26 +213,10 @@ def _add_table(before: Before, running: RunningService, service: Service, eviden
     changes_method = any(methods.get(address, method) != method for address, method in running["methods"].items())
     if changes_method:
         before["errors"] = []
-    elif evidence.grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
+        if evidence.declared_grade == measured.NONE_SERVED:  # the judge did not know the path that they took
+            before["grade"] = None
+    elif evidence.declared_grade == measured.ALL_SERVED or not regular.issuperset(running["active"]):
         before["errors"] = [error for error in before["errors"] if error != "master no-server"]
-
-
-def _has_bypassed_probe(
-    table: Mapping[str, Mapping[str, int]], running: RunningService, service: Service, evidence: measured.Evidence
-) -> bool:
-    """Return whether the requests failed as they must in the network of NAT servers that the change replaces.
-
-    The verdict excuses that only for the NAT servers of the configuration that it judges.
-    """
-    if any(server["method"] == "NAT" and find_weight(table, service, server) for server in service["servers"]):
-        return False
-    if evidence.grade != measured.NONE_SERVED or not running["active"]:
-        return False
-    for _host, measurement in evidence.counted:
-        near = [server for server in running["active"] if is_within(server, [measurement["source"]])]
-        if measurement["result"] != TIMEOUT or {running["methods"][server] for server in near} != {"NAT"}:
-            return False
-    return True
 
 
 def _record_removed(survey: Survey, name: str, running: RunningService) -> Before:
@@ -282,20 +263,19 @@ def _worked(before: Before, errors: Collection[str]) -> bool:
 def _find_better_predecessor(baseline: Mapping[str, Before], verdict: Verdict, name: str) -> str:
     """Return the name under which a service was better before the change, or ''."""
     health = verdict.services[name]
-    if name in baseline and _has_regressed(baseline[name], health, is_replaced=False):
+    if name in baseline and _has_regressed(baseline[name], health):
         return name
     if name in baseline and baseline[name]["is_running"]:
         return ""
     for earlier, before in baseline.items():
         is_replaced = earlier not in verdict.services and _replaces(name, health.service, before)
-        if is_replaced and _has_regressed(before, health, is_replaced=True):
+        if is_replaced and _has_regressed(before, health):
             return earlier
     return ""
 
 
-def _has_regressed(before: Before, health: ServiceHealth, *, is_replaced: bool) -> bool:
-    grade = health.evidence.grade
-    if grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
+def _has_regressed(before: Before, health: ServiceHealth) -> bool:
+    if health.evidence.declared_grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
         return True
     errors = _list_rule_errors(health)
     if before["grade"] == measured.SOME_SERVED and not health.evidence.grades:
@@ -303,17 +283,19 @@ def _has_regressed(before: Before, health: ServiceHealth, *, is_replaced: bool) 
         return bool(set(errors) - {*before["errors"], _DEAD_SERVER})
     if not _worked(before, errors):
         return False
-    return bool(errors) or _fails_new_senders(before, health, is_replaced=is_replaced)
+    return bool(errors) or _fails_former_master(before, health)
 
 
-def _fails_new_senders(before: Before, health: ServiceHealth, *, is_replaced: bool) -> bool:
-    """Return whether requests fail, and none of the hosts that sent them can be compared with itself."""
-    if not any(problem.code == "probe-failed" for problem in health.problems):
+def _fails_former_master(before: Before, health: ServiceHealth) -> bool:
+    """Return whether the VIP has moved, and the director that served all requests is now not served itself.
+
+    A master sends nothing to its own VIP, so in a pair no sender can be compared with itself after a move.
+    """
+    grades = health.evidence.grades
+    if before["grade"] != measured.ALL_SERVED or not before["grades"].keys().isdisjoint(grades):
         return False
-    senders = list(health.evidence.grades)
-    if is_replaced:  # a probe host sends nothing to a service that is being removed
-        senders = [host for host, _measurement in health.evidence.counted]
-    return before["grades"].keys().isdisjoint(senders)
+    has_failed = health.evidence.declared_grade not in (None, measured.ALL_SERVED)
+    return has_failed and any(grades[host] != measured.ALL_SERVED for host in before["masters"] if host in grades)
 
 
 def _list_worse_hosts(before: Before, health: ServiceHealth) -> list[str]:

@@ -4,7 +4,7 @@
 """Plans the requests that run while a master's change is watched, and judges them; pure.
 
 A master cannot reach its own DR services, so another host, the witness, sends the requests. A failure reverts the
-change without a look at the hosts. So a service is watched only if the judge would not excuse its silence; the
+change without a look at the hosts. So a service is watched only on paths on which the witness has been served; the
 comparison after the change judges the others.
 """
 
@@ -15,21 +15,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, TypedDict
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import (
-    Facts,
-    History,
-    ReturnPath,
-    ServerFacts,
-)
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import find_excuse
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    NOT_MEASURED,
-    SERVED,
-    TIMEOUT,
-    Symptom,
-    read_symptom,
-)
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NOT_MEASURED, SERVED, make_request
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Member
 from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import measured, regressions, services
@@ -72,7 +58,7 @@ def plan_witnesses(
         service = health.service
         earlier = _find_predecessor(name, service, verdict, baseline)
         witness = _choose_witness(survey, name, earlier, baseline[earlier]) if earlier else ""
-        if not witness or (service and find_excuse(_imagine_silence(survey, service, earlier, witness))):
+        if not witness or (service and _may_bypass_master(survey, service, earlier, witness)):
             continue
         failing = {Member.parse(key).service for report in survey.directors.values() for key in report["reasons"]}
         if name in failing and service and not reaches_every_server(service):
@@ -109,11 +95,11 @@ def _has_passed_master(measurement: Measurement) -> bool:
     return measurement["result"] != NOT_MEASURED and "server" not in measurement
 
 
-def _imagine_silence(survey: Survey, service: Service, earlier: str, witness: str) -> Facts:
-    """Return the facts if the witness got no response after the change. It has passed only on the present paths."""
+def _may_bypass_master(survey: Survey, service: Service, earlier: str, witness: str) -> bool:
+    """Return whether a NAT server of the new configuration may respond to the witness past the master."""
     is_client = witness not in survey.expected
     if service["snat"] or (is_client and earlier == service["name"]):
-        return Facts(TIMEOUT, Symptom(FailureKind.UNREACHABLE), history=History.PASSED)
+        return False
     sources = [one["source"] for host, one in survey.measurements.get(earlier, ()) if host == witness and one["source"]]
     present_methods: dict[str, str] = {}
     for report in survey.directors.values():
@@ -122,12 +108,11 @@ def _imagine_silence(survey: Survey, service: Service, earlier: str, witness: st
     servers = list(service["servers"])
     if "dns_pool" in service:
         servers.append(service["dns_pool"]["server"])
-    untried = []
     for server in servers:
         is_new = present_methods.get(server["address"]) != server["method"]
         if server["method"] == "NAT" and (is_new or not sources or is_within(server["address"], sources)):
-            untried.append(ServerFacts(ReturnPath.MAY_BYPASS_MASTER))
-    return Facts(TIMEOUT, Symptom(FailureKind.UNREACHABLE), servers=tuple(untried))
+            return True
+    return False
 
 
 def select_warnings(service: Service | None, warnings: Iterable[str]) -> list[str]:
@@ -157,11 +142,14 @@ def drop_accepted(witnesses: Witnesses, accepted: Collection[str], *, is_protect
 
 
 def select_targets(targets: Iterable[Target], watched: Collection[str]) -> list[Target]:
-    """Return a witness's targets. It does not wait for a check to take a bad server out: clients fail meanwhile."""
+    """Return a witness's targets. It does not wait for a check to take a bad server out: clients fail meanwhile.
+
+    A page that nobody has named must revert nothing, so a handshake takes its place.
+    """
     selected: list[Target] = []
     for target in targets:
         if target["service"] in watched:
-            request = target["request"].copy()
+            request = make_request() if target["request"].get("is_guess") else target["request"].copy()
             request["is_checked"] = False
             selected.append({**target, "request": request})
     return selected
@@ -176,9 +164,6 @@ def describe_failures(
         name = measurement["service"]
         service = watched[name]
         if measurement["result"] in (SERVED, NOT_MEASURED) or (service["may_lose_some"] and measurement["served"]):
-            continue
-        is_partial = bool(measurement["served"])
-        if find_excuse(Facts(measurement["result"], read_symptom(measurement), is_partial, history=History.PASSED)):
             continue
         evidence = measured.Evidence([(witness, measurement)], "", {})
         problems = measured.list_problems(name, evidence, is_explained=bool(service["hints"]))

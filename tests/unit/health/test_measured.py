@@ -174,7 +174,7 @@ def find(text, before, after, *, running=None, damage=None, changed=("d1", "d2")
         (3, 2, False),
         (0, 0, False),
         (0, 3, False),
-        (None, 0, True),
+        (None, 0, False),
     ],
 )
 def test_only_a_service_that_got_worse_reverts_a_change(before, after, reverts):
@@ -264,24 +264,54 @@ def test_a_service_is_removed_beside_one_that_was_down_already():
     assert compare(survey_of(old, d2=measurement(6)), survey_of(new, d2=measurement(0, down))) == []
 
 
-def test_a_replacement_that_fails_only_for_the_probe_host_is_reverted():
+def test_a_probe_host_that_has_not_seen_a_service_work_does_not_revert_its_replacement():
     """The probe host sends no requests to the service that is removed."""
     text, name = router() + service(head=f"{VIP} 81"), f"TCP {VIP}:81"
     client = measurement(0, name, FAR)
-    found = find(text, measurement(6), measurement(6, name), client=(client, client))
-    assert [regression.names for regression in found] == [[name, WEB]]
+    assert find(text, measurement(6), measurement(6, name), client=(client, client)) == []
 
 
-@pytest.mark.parametrize(("source", "was_down"), [(f"{ADDRESSES['d2']}/24", False), (FAR, True)])
-def test_nat_that_bypassed_the_probe_was_not_down_before_a_change_to_dr(source, was_down):
+def test_nat_that_bypassed_the_probe_was_neither_down_nor_seen_working_before_a_change_to_dr():
     old = Cluster()
     old.director("d1")["running"] = describe_running("NAT")
-    before = survey_of(old, d2=measurement(0, source=source))
-    assert (
-        regressions.list_failing_masters(regressions.record_baseline(before, judge_cluster(before)))
-        == ["d1"] * was_down
-    )
-    assert len(compare(before, survey_of(Cluster(), d2=measurement(0)))) == (not was_down)
+    before = survey_of(old, d2=measurement(0))
+    assert regressions.list_failing_masters(regressions.record_baseline(before, judge_cluster(before))) == []
+    assert compare(before, survey_of(Cluster(), d2=measurement(0))) == []
+
+
+def with_page(path, extra=""):
+    return router() + service(extra=extra).replace("TCP_CHECK {", f"HTTP_GET {{\nurl {{\npath {path}\n}}")
+
+
+ERROR = {"result": "bad-response", "kind": "bad-response", "status": 502}
+SLOW, CLOSED = {"result": "timeout", "kind": "silent"}, {"result": "bad-response", "kind": "bad-response"}
+
+
+@pytest.mark.parametrize("failure", [ERROR, {**ERROR, "status": 503, "served": 3}, SLOW, CLOSED])
+@pytest.mark.parametrize(
+    ("text", "reverts"),
+    [
+        (with_page("/health"), False),
+        (with_page("/"), True),
+        (with_page("/health", "@lvs_agent probe {\n@lvs_agent path /cart\n@lvs_agent }"), True),
+    ],
+    ids=["nobody has named the page", "the page of the check", "the page in probe"],
+)
+def test_only_a_page_that_the_user_has_named_reverts_a_change(text, failure, reverts):
+    assert len(find(text, measurement(6), {**measurement(0), **failure})) == reverts
+
+
+@pytest.mark.parametrize("before", [{}, {**ERROR, "served": 0}], ids=["it was served", "it gave errors"])
+def test_a_request_for_any_page_reverts_a_change_if_it_no_longer_gets_a_connection(before):
+    assert len(find(with_page("/health"), {**measurement(6), **before}, measurement(0))) == 1
+
+
+def test_a_page_that_nobody_has_named_reverts_nothing_if_it_fails_at_one_server():
+    old, new = Cluster(with_page("/health")), Cluster(with_page("/health"))
+    old.director("d1")["running"] = describe_running()
+    after = survey_of(new, d1={**measurement(5), **ERROR, "server": SERVERS[1]}, d2=measurement(6))
+    assert not judge_cluster(after).serves
+    assert compare(survey_of(old, d2=measurement(6)), after) == []
 
 
 def test_a_change_of_the_backup_alone_is_not_blamed():

@@ -55,6 +55,7 @@ class Situation(NamedTuple):
 
 
 NO_WITNESS = "a request that has passed, so nothing is watched"
+NO_PAGE = "a page that the user has named, so it only connects"
 SITUATIONS = {
     "silence": Situation(True),
     "one server is silent": Situation(True, (SERVED, LOST)),
@@ -75,21 +76,20 @@ SITUATIONS = {
     "unknown names are dropped": Situation(False, (CLOSED,), has_passed=False),
     "unknown names get an error": Situation(False, (UNAVAILABLE,), has_passed=False),
     "the site's name gets an error": Situation(True, (ERROR,), False, keyword=NAMED, witness_lacks=NO_WITNESS),
-    "a rate limit with 429": Situation(False, (SERVED, Outcome("bad-response", "nonsense", status=429))),
     "a rate limit with 503": Situation(False, (SERVED, UNAVAILABLE), witness_lacks="the checks"),
     "the checks use up the limit": Situation(False, (UNAVAILABLE,), keyword=NAMED, witness_lacks="the checks"),
     "the checks get 503 too": Situation(True, (UNAVAILABLE,), checks_pass=False, keyword=FAIL_OPEN),
     "only the health page fails": Situation(False, (SERVED,), checks_pass=False, keyword=FAIL_OPEN, path="/health"),
-    "both pages fail": Situation(True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN, path="/health"),
+    "both pages fail": Situation(
+        True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks=NO_PAGE
+    ),
     "both have always failed": Situation(
-        True, (ERROR,), False, checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks=NO_WITNESS
+        True, (ERROR,), False, checks_pass=False, keyword=FAIL_OPEN, path="/health", witness_lacks=NO_PAGE
     ),
-    "only the health page works": Situation(True, (ERROR,), path="/health"),
-    "the proxies have lost their back ends": Situation(True, (UNAVAILABLE,), path="/health"),
+    "only the health page works": Situation(True, (ERROR,), path="/health", witness_lacks=NO_PAGE),
+    "the proxies have lost their back ends": Situation(True, (UNAVAILABLE,), path="/health", witness_lacks=NO_PAGE),
     "the proxies have none for the front page": Situation(False, (UNAVAILABLE,), False, keyword=NAMED, path="/health"),
-    "a rate limit at the front page": Situation(
-        False, (SERVED, UNAVAILABLE), path="/health", witness_lacks="the checks"
-    ),
+    "a rate limit at the front page": Situation(False, (SERVED, UNAVAILABLE), path="/health"),
     "the front page fails": Situation(True, (ERROR,), checks_pass=False, keyword=FAIL_OPEN),
     "fail-open to silence": Situation(True, checks_pass=False, keyword=FAIL_OPEN, path="/health"),
 }
@@ -159,6 +159,10 @@ def test_watched_change(situation):
     verdict = judge_cluster(before)
     failures = {}
     if plans := witnesses.plan_witnesses(before, verdict, regressions.record_baseline(before, verdict)):
-        failures = witnesses.describe_failures("d2", plans["d1"]["d2"], [measure_in_play(cluster, situation.outcomes)])
+        targets = plan_targets("default", {"directors": {"d1": cluster.expected}}, (), ())
+        (target,) = witnesses.select_targets(targets, plans["d1"]["d2"])
+        is_handshake = target["request"]["kind"] == "handshake"
+        outcomes = [SERVED if is_handshake and outcome is not LOST else outcome for outcome in situation.outcomes]
+        failures = witnesses.describe_failures("d2", plans["d1"]["d2"], measure([target], outcomes))
     agrees = bool(failures) == situation.is_outage
     assert agrees != bool(situation.witness_lacks)
