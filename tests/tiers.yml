@@ -307,6 +307,7 @@ tiers:
   tests/scenarios/test_many_routers.py: ci
   tests/scenarios/test_needless_failover.py: {"*": ci, test_no_connection_*: all, "test_no_connection_*-0.03]": ci, test_none_is_lost_by_*: all}
   tests/scenarios/test_one_primary.py: {"*": ci, test_a_hiccup_*: quick, test_a_stale_primary_*: quick, "test_a_promoted_replica_gets_*-2]": quick}
+  tests/scenarios/test_following_fault.py: {"*": ci, "test_overload_*[slow]": quick}
   tests/scenarios/test_funnel.py: {"*": ci, test_the_vip_moves_once_*: quick}
   tests/scenarios/test_several_instances.py: {test_standby_fails_only_if_*: ci}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}

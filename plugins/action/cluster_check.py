@@ -27,7 +27,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils import (
     variable_values,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import admission, naming, tags, upgrade_steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     advice,
@@ -185,6 +185,7 @@ class ActionModule(ScopedAction):
             **_summarize(total, known),
             "directors": directors,
             "real_servers": memberships,
+            "unchecked_sites": [host for host, one in total.documents.items() if upgrade_steps.has_unchecked_site(one)],
             "expected": _describe_clusters(known, total, directors),
             "refused": {name: "\n".join(errors) for name, errors in refused.items()},
             "left_out": skipped,

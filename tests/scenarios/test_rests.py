@@ -15,9 +15,9 @@ from .test_best_host import DEAD, HANGS, HEALTH, PASSES, ROLE, start
     ("track", "a_minute"),
     [
         ("25", 12),
-        (HEALTH, 180),
-        ("{path: /health, yield_after: 8}", 90),
-        ("{path: /health, fall: 1}", 325),
+        (HEALTH, 150),
+        ("{path: /health, yield_after: 8}", 60),
+        ("{path: /health, fall: 1}", 295),
         (ROLE, 225),
     ],
 )

@@ -53,7 +53,7 @@ class Outcome(NamedTuple):
     kind: FailureKind = FailureKind.BAD_RESPONSE
     """How the attempt has failed. It means nothing after a success."""
     status: int = 0
-    """The HTTP status code, if it is the reason of the failure, or an accepted NOT_FOUND."""
+    """The HTTP status code, if it is the reason of the failure."""
     is_equal: bool = False
     """After a success: the server is one of a cluster of equals, such as Galera, in which all may get writes."""
     is_read_only: bool = False
@@ -67,7 +67,6 @@ class Outcome(NamedTuple):
 
 MISDIRECTED = 421
 """The status of a failure also if a TLS server has turned away a client that names no site."""
-NOT_FOUND = 404
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
 """A database ran the query, and its answer is no."""
 OUTRANKED = Outcome(False, "it commits no writes now, and another server does", kind=FailureKind.STANDBY)

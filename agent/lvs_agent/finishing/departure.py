@@ -8,11 +8,14 @@ import enum
 import math
 from typing import NamedTuple
 
+ERROR_TIMEOUT, ERROR_INTERVALS = 2.0, 2.5
+"""How long a check has to get nothing but errors after the move, in seconds and in its intervals; the longer counts. An
+overloaded host recovers in that time, and a fault of all hosts shows on the successor."""
 FAILING_TIMEOUT = 15.0
-"""How long clients may go on sending to a host whose check fails without an error, which may be a false alarm. Those
-that keep their connection for many requests would otherwise stay with a broken application."""
+"""How long clients may go on sending to a host whose check fails in another way, but not by slowness. Those that keep
+their connection for many requests would otherwise stay with a broken application."""
 HUNG_TIMEOUT = 5.0
-"""An application hangs if its check fails, and it has served none of its connections for so long."""
+"""A failing application that has served none of its connections for so long is not expected to serve them."""
 PROBE_DELAY, SILENCE_TIMEOUT = 2.0, 7.0
 """Without any packet of a client, the times after which some are asked for one, and after which none is expected."""
 
@@ -54,8 +57,10 @@ class Situation(NamedTuple):
     is_fault: bool = False
     is_failing: bool = False
     """A tracked check fails, and no operator has asked for the move."""
-    gives_errors: bool = False
-    """A tracked check fails, and its client's request gets bad responses."""
+    is_slow: bool = False
+    """It fails only by timeouts."""
+    error_interval: float = 0.0
+    """The interval of a failing check whose last attempt has got an error; else 0."""
     is_shared_failure: bool = False
     """What fails here fails on the successor too, so clients would gain nothing there."""
     is_asked: bool = False
@@ -72,6 +77,8 @@ class Traffic(NamedTuple):
     """Since the application has sent or read anything."""
     is_back: bool = False
     """The host has the VIP again."""
+    has_unread: bool = False
+    """The application has left data unread on a connection that it has accepted."""
 
 
 class Departure(NamedTuple):
@@ -85,7 +92,7 @@ class Departure(NamedTuple):
     """Since when packets should arrive and none has: a successor was known, and no client has been heard."""
     failing_since: float | None = None
     errors_since: float | None = None
-    """Both count only while the successor does better."""
+    """Both count only while a successor does better, and never for slowness."""
 
 
 def follow(departure: Departure, situation: Situation, now: float) -> Departure:
@@ -95,12 +102,12 @@ def follow(departure: Departure, situation: Situation, now: float) -> Departure:
         return (now if before is None else before) if holds else None
 
     has_successor = situation.successor is not Successor.UNKNOWN
-    can_gain = not situation.is_shared_failure
+    can_gain = has_successor and not situation.is_shared_failure
     return departure._replace(
         began_at=since(departure.began_at, holds=has_successor or departure.began_at is not None),
         expected_since=since(departure.expected_since, holds=has_successor),
-        failing_since=since(departure.failing_since, holds=situation.is_failing and can_gain),
-        errors_since=since(departure.errors_since, holds=situation.gives_errors and can_gain),
+        failing_since=since(departure.failing_since, holds=situation.is_failing and not situation.is_slow and can_gain),
+        errors_since=since(departure.errors_since, holds=bool(situation.error_interval) and can_gain),
     )
 
 
@@ -128,19 +135,41 @@ def decide(departure: Departure, situation: Situation, traffic: Traffic, now: fl
         (situation.is_fault, Reset.FAULT),
         (situation.successor is Successor.UNABLE, Reset.NOT_PASSED),
         (now >= departure.deadline, Reset.DEADLINE),
-        (departure.failing_since is not None and traffic.idleness >= HUNG_TIMEOUT, Reset.HUNG),
+        (_is_hung(departure, situation, traffic, now), Reset.HUNG),
         (_measure_silence(departure, traffic, now) >= SILENCE_TIMEOUT, Reset.SILENCE),
     )
     return next((reason for applies, reason in reasons if applies), Action.FINISH)
 
 
-def must_leave(departure: Departure, last_request: float, last_response: float, now: float) -> bool:
+def _is_hung(departure: Departure, situation: Situation, traffic: Traffic, now: float) -> bool:
+    """Return whether a failing application has stopped serving its connections.
+
+    Silence alone does not show that of a slow one: a full proxy may have only idle clients, which it serves well.
+    """
+    if not situation.is_failing or situation.is_shared_failure or traffic.idleness < HUNG_TIMEOUT:
+        return False
+    return traffic.has_unread or (
+        departure.failing_since is not None and now >= departure.failing_since + ERROR_TIMEOUT
+    )
+
+
+def find_end_of_errors(departure: Departure, situation: Situation) -> float:
+    """Return when the present errors of the check will have lasted long enough for a reset; infinity without any."""
+    if departure.errors_since is None:
+        return math.inf
+    return departure.errors_since + max(ERROR_TIMEOUT, ERROR_INTERVALS * situation.error_interval)
+
+
+def must_leave(
+    departure: Departure, situation: Situation, last_request: float, last_response: float, now: float
+) -> bool:
     """Return whether one connection is reset for Reset.FAILING. The times are those of its last data in each direction.
 
-    A client that has asked and got a response since the errors began has probably got one of them, and leaves at once.
+    A client that has asked and got a response since the errors began has probably got one of them.
     A download that began before the failure may take the whole time.
     """
-    if departure.errors_since is not None and min(last_request, last_response) > departure.errors_since:
+    since, have_errors_lasted = departure.errors_since, now >= find_end_of_errors(departure, situation)
+    if since is not None and have_errors_lasted and min(last_request, last_response) > since:
         return True
     since = departure.failing_since
     return since is not None and now >= since + FAILING_TIMEOUT and last_request > since + 1

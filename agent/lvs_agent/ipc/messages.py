@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from ..problem import Finding
     from ..server_role import TrackedRole
     from ..succession import HostReport, Record
-    from ..vrrp.fitness import Fitness
+    from ..vrrp.fitness import Fitness, Symptom
     from ..vrrp.reasons import Reason
     from .events import StateEvent
 
@@ -198,10 +198,19 @@ class TrackedChecks(Fact):
     fitness: Mapping[str, Fitness] = field(default_factory=dict)
     roles: Mapping[str, TrackedRole] = field(default_factory=dict)
     """Of those with one_primary."""
-    giving_errors: frozenset[str] = frozenset()
-    """Those that are down by bad responses, and not by silence or a refusal."""
+    symptoms: Mapping[str, Symptom] = field(default_factory=dict)
+    """Of those that are down."""
+    held: frozenset[str] = frozenset()
+    """Those whose failure has followed the VIP, and so does not move it again (tracker_process/hold.py)."""
     remedies: Mapping[str, str] = field(default_factory=dict)
     """For those whose last attempt has failed."""
+
+
+@dataclass(frozen=True)
+class ReplacedFailing(Message):
+    """An instance that tracks these checks has taken over from a master with the lowest priority."""
+
+    checks: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -328,8 +337,8 @@ class Standing(NamedTuple):
     penalty: int = 0
     is_refused: bool = False
     """It is master, and the kernel has refused one of its addresses, routes or rules."""
-    gives_errors: bool = False
-    """A check that it tracks is down by bad responses."""
+    symptoms: tuple[Symptom, ...] = ()
+    """Of what it tracks with a weight or with yield_on_failure."""
     has_lost_role: bool = False
     """It is in FAULT because something that it or its sync group tracks has failed."""
 

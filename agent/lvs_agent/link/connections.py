@@ -21,7 +21,7 @@ from ..system import netlink
 SOCK_DIAG_BY_FAMILY, SOCK_DESTROY = 20, 21
 _STATES = sum(1 << state for state in (1, 2, 3, 4, 5, 8, 9, 11))
 """All of tcp_states.h but TIME_WAIT, CLOSE and LISTEN."""
-_FIN_WAIT2, _CLOSE, _LISTEN = 5, 7, 10
+_FIN_WAIT2, _TIME_WAIT, _CLOSE, _LISTEN = 5, 6, 7, 10
 """An unconnected UDP socket has the state CLOSE."""
 _REQUEST = struct.Struct("=BBBxI48s")  # inet_diag_req_v2: family, protocol, extensions, states, inet_diag_sockid
 _IDENTITY = struct.Struct("!HH16s16s4s8x")  # inet_diag_sockid: ports, addresses, interface, cookie
@@ -63,6 +63,8 @@ class Activity(NamedTuple):
     """Since the peer has sent data."""
     response_age: float = math.inf
     """Since its program has sent data."""
+    is_unread: bool = False
+    """Its program has accepted it, and has left data of the peer unread."""
 
 
 class Segment(NamedTuple):
@@ -77,6 +79,11 @@ class Segment(NamedTuple):
 def encode_dump(family: int) -> bytes:
     """Return the body of the request that lists the TCP connections of an address family."""
     return _REQUEST.pack(family, IPPROTO_TCP, 1 << (_INFO - 1), _STATES, b"")
+
+
+def encode_port_dump(family: int, port: int) -> bytes:
+    """Return the body of the request that lists the TCP connections of a local port, also those in TIME_WAIT."""
+    return _REQUEST.pack(family, IPPROTO_TCP, 1 << (_INFO - 1), _STATES | 1 << _TIME_WAIT, struct.pack("!H", port))
 
 
 def encode_listener_dump(family: int, protocol: int, port: int) -> bytes:
@@ -97,6 +104,17 @@ def encode_udp_lookup(address: bytes, port: int) -> bytes:
 def count_waiting(body: memoryview) -> int:
     """Read from the inet_diag_msg of a TCP listener how many connections its program has not accepted yet."""
     return int(_QUEUES.unpack_from(body)[0])
+
+
+def is_accepted(body: memoryview) -> bool:
+    """Read from an inet_diag_msg whether a program has the socket."""
+    _unread, inode = _QUEUES.unpack_from(body)
+    return bool(inode)
+
+
+def is_time_wait(body: memoryview) -> bool:
+    """Read from an inet_diag_msg whether the socket is in TIME_WAIT."""
+    return body[1] == _TIME_WAIT
 
 
 def encode_identity(address: bytes, port: int, peer: bytes, peer_port: int) -> bytes:
@@ -125,7 +143,8 @@ def parse_activity(body: memoryview) -> Activity:
     if len(info) < _AGES.size:
         return Activity(is_open)
     sent, received, acknowledged = (age / 1000 for age in _AGES.unpack_from(info))
-    return Activity(is_open, min(received, acknowledged), sent if unread else min(sent, received), received, sent)
+    idleness = sent if unread else min(sent, received)
+    return Activity(is_open, min(received, acknowledged), idleness, received, sent, is_unread=bool(unread and inode))
 
 
 def find_family(address: bytes) -> int:

@@ -70,8 +70,8 @@ def _prefer_certificates(reported: list[Finding], status: Status) -> list[Findin
 
 def _complete(problem: Finding, status: Status) -> Finding:
     """Add to a report of the VRRP process what the rest of the status knows of its cause."""
-    if problem.code == "last-resort" and (instance := read_instances(status).get(problem.subject)):
-        return status_tracking.explain_last_resort(problem, instance)
+    if problem.code in status_tracking.CONSEQUENCES and (instance := read_instances(status).get(problem.subject)):
+        return status_tracking.add_failures(problem, instance)
     peers = status.get("peers")
     if problem.code == "two-masters" and problem.severity == CRITICAL and peers:
         for name, director in (peers.get("directors") or {}).items():

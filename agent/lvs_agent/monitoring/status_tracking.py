@@ -15,6 +15,12 @@ from ..text import printable
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked
 
+CONSEQUENCES = {
+    "last-resort": "so this director yields to any other",
+    "fault-follows-vip": "as it was on the former master, so the VIP stays here",
+}
+"""The problems that the VRRP process reports for failed tracking, each with the end of its sentence."""
+
 
 def list_faults(instances: Mapping[str, Instance]) -> Iterator[Finding]:
     """Report the virtual routers in FAULT, each fault with the last result of the tracked object that causes it."""
@@ -29,14 +35,14 @@ def list_faults(instances: Mapping[str, Instance]) -> Iterator[Finding]:
         yield from (make_finding("vrrp-fault", name, f"{who} in FAULT: {text}", remedy) for name in names)
 
 
-def explain_last_resort(problem: Finding, instance: Instance) -> Finding:
-    """Put what the tracked objects have seen into the VRRP process's report that it yields for them."""
+def add_failures(problem: Finding, instance: Instance) -> Finding:
+    """Put what the tracked objects have seen into a problem of CONSEQUENCES."""
     failures = [
         _describe_failure(each) for each in instance.get("tracked", ()) if each["failing"] or each.get("remedy")
     ]
     if not failures:
         return problem
-    cause = f"{'; '.join(failures)}, so this director yields to any other"
+    cause = f"{'; '.join(failures)}, {CONSEQUENCES[problem.code]}"
     return make_finding(problem.code, problem.subject, cause, _choose_remedy(instance))
 
 

@@ -124,7 +124,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
             prepare=_import_checker,
         ),
         ChildKind("bfd", _bfd, _has_bfd_alone, in_keepalived=True),
-        ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums,)),
+        ChildKind("tracker", _tracker, _has_track_checks, (m.Quorums, m.ReplacedFailing)),
         ChildKind(
             "peers", peers, _has_peers, to_peers, stop_message=m.HandedOver(), prepare=prepare_peers, leaves_states=True
         ),

@@ -22,6 +22,7 @@ from ..finishing.departure import (
     Situation,
     Traffic,
     decide,
+    find_end_of_errors,
     follow,
     hear,
     must_leave,
@@ -219,6 +220,7 @@ class Finisher:
             min((activity.silence for _connection, activity in rows), default=math.inf),
             min((activity.idleness for _connection, activity in rows), default=math.inf),
             is_back=address in survey.addresses,
+            has_unread=any(activity.is_unread for _connection, activity in rows),
         )
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:
@@ -238,10 +240,14 @@ class Finisher:
                 log.info("(%s) has finished the connections of %s", vip.floating.instance, ip_address(address))
             self._end(address, delay=RETURN_DELAY if traffic.is_back else 0.0)
         elif step is Action.FINISH:
+            if now < (end_of_errors := find_end_of_errors(vip.departure, situation)) < math.inf:
+                self._loop.wake((self, "errors"), end_of_errors, self.survey)
             leaving = [
                 connection
                 for connection, activity in rows
-                if must_leave(vip.departure, asked_at - activity.request_age, asked_at - activity.response_age, now)
+                if must_leave(
+                    vip.departure, situation, asked_at - activity.request_age, asked_at - activity.response_age, now
+                )
             ]
             if leaving:
                 self._record_reset(vip, len(leaving), Reset.FAILING)

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from ..finishing.retention import FloatingIp
     from ..loop import Loop
     from ..peers.stream_io import Stream
+    from ..vrrp.fitness import Symptom
     from .handover import Cluster
     from .streams import Streams
 
@@ -161,12 +162,14 @@ class Moves:
         if rivals:
             successor = Successor.ABLE if any(claims.can_pass for claims in rivals.values()) else Successor.UNABLE
         abilities = [report.ability for peer, report in self._find_reports().items() if peer in rivals]
-        standing = self._standings.get(current.instance)
+        standing = self._standings.get(current.instance, messages.Standing(frozenset(), 0))
+        symptoms = _list_symptoms(standing)
         return Situation(
             successor,
             is_fault=self._has_lost_role(current),
-            is_failing=standing is not None and _has_failed_by_itself(standing),
-            gives_errors=standing is not None and standing.gives_errors,
+            is_failing=_has_failed_by_itself(standing),
+            is_slow=bool(symptoms) and all(symptom.is_slow for symptom in symptoms),
+            error_interval=min((one.error_interval for one in symptoms if one.error_interval), default=0.0),
             is_shared_failure=bool(self._failing) and any(one and self._failing <= one.failing for one in abilities),
             is_asked=floating.address in self._asked,
         )
@@ -248,8 +251,16 @@ class Moves:
             self._pass_on(peer, stream, message)
 
 
+def _is_planned(standing: messages.Standing) -> bool:
+    """Return whether an operator has asked for the move, who may now stop the application gently and fail its check."""
+    return not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING))
+
+
 def _has_failed_by_itself(standing: messages.Standing) -> bool:
-    """During a standby the operator may stop the application gently, which fails its check too."""
-    if not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING)):
-        return False
-    return bool(standing.penalty) or any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)
+    has_failing_reason = any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)
+    return not _is_planned(standing) and (bool(standing.penalty) or has_failing_reason)
+
+
+def _list_symptoms(standing: messages.Standing) -> list[Symptom]:
+    """Return the symptoms that count against the connections of a former master."""
+    return [symptom for symptom in standing.symptoms if symptom.is_of_page or not _is_planned(standing)]

@@ -33,10 +33,9 @@ if TYPE_CHECKING:
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
-CLIENT_INTERVAL, CLIENT_FALL = 2.0, 6
-"""Seconds between two of a client's requests, and the failures in a row that count. Sporadic errors of a back end that
-all hosts share must not pass the VIP around."""
-_SYSTEM_PORTS = range(1024)
+PAGE_INTERVAL, PAGE_FALL = 2.0, 6
+"""Seconds between two requests for the page of `probe`, and the failures in a row that count. A real page costs more
+than a health page, and has sporadic errors."""
 
 
 @dataclass(frozen=True)
@@ -73,17 +72,8 @@ class NetworkCondition:
 
 
 @dataclass(frozen=True)
-class ClientCondition(NetworkCondition):
-    """The request that the client probe sends to the VIP. Each host asks its own application, so that they compare.
-
-    is_named: the user has named the page. Otherwise the site may have none, so failures count only after a success.
-    is_port_watched: another condition notices sooner when the port closes and opens.
-    partners: the same request to each linked host. One that serves it shows that the site has this page.
-    """
-
-    is_named: bool
-    is_port_watched: bool
-    partners: tuple[NetworkCondition, ...] = field(default=(), compare=False)
+class PageCondition(NetworkCondition):
+    """The request for the page that the user has named in `probe`."""
 
 
 @dataclass(frozen=True)
@@ -108,7 +98,7 @@ class Places(NamedTuple):
     """Where else a check of 127.0.0.1 may find its application: the VIPs and interfaces of the instances that track it.
 
     may_trust_socket: a socket on the VIP is enough for a backup. It says nothing about a role, such as the primary.
-    client_port: a socket on the host's own address is not enough for this port, because clients could not reach it.
+    client_port: as the user has declared it, or 0. Clients could not reach a socket on the host's own address.
     """
 
     vips: tuple[str, ...] = ()
@@ -141,8 +131,9 @@ class TrackCheck:
     primary_timeout: float | None = None
     """Only with one_primary."""
     has_same_data: bool = False
-    may_start_with_vip: bool = False
-    """An instance that tracks it starts a unit or runs a script when it becomes master."""
+    vips: tuple[str, ...] = ()
+    """Those of the instances that track it."""
+    client_port: int = 0
 
     def find_rise(self, condition: Condition) -> int:
         """Return the successes that take about as long for this condition as `rise` does at the usual interval."""
@@ -162,24 +153,30 @@ class TrackCheck:
             return 0.0  # a mark or a source can give its packets another way
         if isinstance(condition.check, TcpCheck):
             return 0.0 if condition.check.half_open else CONNECTION_PAUSE
-        if self.fall == 1 or isinstance(condition.check, UpstreamCheck) or isinstance(condition, ClientCondition):
+        if self.fall == 1 or isinstance(condition.check, UpstreamCheck) or isinstance(condition, PageCondition):
             return 0.0
         return min(self.patience.failure / REQUESTS_IN_PATIENCE, endpoint.timeout / 2)
 
     def find_fall(self, condition: Condition) -> int:
         """Return the failures in a row that take a condition down."""
-        return max(self.fall, CLIENT_FALL) if isinstance(condition, ClientCondition) else self.fall
+        return max(self.fall, PAGE_FALL) if isinstance(condition, PageCondition) else self.fall
 
     def find_patience(self, condition: Condition) -> Patience:
         """Return how long a failure and a recovery have to last.
 
-        The master yields one request after a client's request is down. In a fault of all hosts, it is then down on
-        the backups too, and so they wait when it passes again.
+        The master yields one request after its page is down. In a fault of all hosts, the page is then down on the
+        backups too, and so they wait when it passes again.
         """
-        if not isinstance(condition, ClientCondition) or not isinstance(condition.check, HttpCheck):
+        if not isinstance(condition, PageCondition) or not isinstance(condition.check, HttpCheck):
             return self.patience
-        lasting = (self.find_fall(condition) + 0.5) * condition.schedule.delay_loop
-        return make_patience(max(self.patience.failure, lasting), condition.check.endpoint.timeout)
+        pause = condition.schedule.delay_loop
+        lasting = (self.find_fall(condition) + 0.5) * pause
+        recovery = max(self.patience.failure, pause) + condition.check.endpoint.timeout
+        return Patience(max(self.patience.failure, lasting), recovery)
+
+    def find_interval(self, condition: Condition) -> float:
+        """Return the seconds from one attempt to the next while a condition fails."""
+        return condition.schedule.delay_loop if isinstance(condition, NetworkCondition) else self.interval
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
@@ -196,7 +193,8 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             _list_places(document, block),
             effective.primary_timeout(block) if block.one_primary else None,
             bool(block.same_data),
-            _may_start_with_vip(document, block),
+            _list_vips(document, block),
+            block.client_port or 0,
         )
         for block in track_check.list_tracked_checks(document)
     }
@@ -229,26 +227,19 @@ def _list_instances(document: model.Document, block: model.VrrpTrackCheck) -> li
     return [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
 
 
-def _may_start_with_vip(document: model.Document, block: model.VrrpTrackCheck) -> bool:
-    instances = _list_instances(document, block)
-    groups = [group for group in document.vrrp_sync_groups if any(one.name in (group.group or ()) for one in instances)]
-    has_script = any(one.notify_master or one.notify for one in instances)
-    return has_script or any(one.run for one in instances) or any(one.notify_master or one.notify for one in groups)
+def _list_vips(document: model.Document, block: model.VrrpTrackCheck) -> tuple[str, ...]:
+    lines = (line for instance in _list_instances(document, block) for line in instance.all_addresses)
+    return tuple(str(ip_address(line.address.partition("%")[0])) for line in lines)
 
 
 def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Places:
     if any(getattr(check, "connect_ip", None) for check in block.checks):
         return NO_PLACES
-    instances = _list_instances(document, block)
-    lines = [line for one in instances for line in one.all_addresses]
-    port = block.client_port or 0
-    # Statistics and the agents of databases have high ports. A wrong guess must not make all hosts fail closed.
-    is_of_clients = not block.client_port_guessed or (block.yield_on_failure and port in _SYSTEM_PORTS)
     return Places(
-        tuple(str(ip_address(line.address.partition("%")[0])) for line in lines),
-        frozenset(one.interface for one in instances if one.interface),
+        _list_vips(document, block),
+        frozenset(one.interface for one in _list_instances(document, block) if one.interface),
         may_trust_socket=bool(block.yield_on_failure),
-        client_port=port if is_of_clients else 0,
+        client_port=0 if block.client_port_guessed else block.client_port or 0,
     )
 
 
@@ -269,12 +260,13 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
             yield NetworkCondition(check.name, schedule, replace(check, keeps_session=True))
         else:
             yield NetworkCondition(check.name, schedule, check)
-    if block.yield_on_failure and not block.one_primary:  # a check that fails closed would leave no master
-        yield from _plan_client_request(document, block)
+    is_of_health = block.yield_on_failure and not block.one_primary
+    if block.probe is not None and is_of_health:  # with a check of a role, a broken page would leave no master
+        yield from _plan_page(document, block)
 
 
-def _plan_client_request(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[ClientCondition]:
-    """Only a web site needs one. For other types, the check is the client's request."""
+def _plan_page(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[PageCondition]:
+    """Yield the request of `probe` as a check of this host, if the clients' port has HTTP."""
     client_port = describe_client_port(block)
     if client_port is None or client_port["check"].get("protocol") != "http":
         return
@@ -296,17 +288,7 @@ def _plan_client_request(document: model.Document, block: model.VrrpTrackCheck) 
         get = model.SslGet(urls=(model.SslUrl(**url),), tls_expiry=expiry, **options)
     real = Real(document, *track_check.as_servers(replace(block, checks=(get,))), None)
     for _key, (own, check) in checks_of(real, block.name, "", {}):
-        schedule = _repeat(own, max(CLIENT_INTERVAL, track_check.interval(block)))
-        partners = tuple(_ask_partner(peer.address, schedule, check) for peer in effective.global_defs(document).peers)
-        yield ClientCondition("a client's request", schedule, check, page["is_named"], bool(watching), partners)
-
-
-def _ask_partner(address: str, schedule: Schedule, own: Any) -> NetworkCondition:
-    """A status such as 403 may only mean that the partner does not admit this host."""
-    urls = tuple(replace(url, status_codes=((200, 399),)) for url in own.urls)
-    check = replace(own, endpoint=replace(own.endpoint, address=address), urls=urls)
-    check = replace(check, tls=own.tls and replace(own.tls, expiry=0))  # it reports its certificate itself
-    return NetworkCondition(f"the site on {address}", schedule, check)
+        yield PageCondition("probe", _repeat(own, max(PAGE_INTERVAL, track_check.interval(block))), check)
 
 
 def _repeat(own: Schedule, pause: float) -> Schedule:

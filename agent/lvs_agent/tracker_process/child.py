@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -25,14 +24,14 @@ from ..loop import Loop
 from ..memory import Memory
 from ..network import format_endpoint
 from ..plan import track_checks
-from ..plan.track_checks import ClientCondition, NetworkCondition, QuorumCondition, UnitCondition
+from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
-from ..vrrp.fitness import Grade, dump_grade, load_grade
-from . import binding
-from .front_page import judge_response
+from ..vrrp.fitness import Fitness, Grade, dump_grade, load_grade
+from . import binding, hold
+from .responses_io import Responses
 from .rests import Rests
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
-from .verdicts import Verdicts, identify_condition
+from .verdicts import TIMEOUTS, Verdicts, identify_condition
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -46,7 +45,7 @@ if TYPE_CHECKING:
 
 WITHOUT_FLOOR = "\0without floor"
 """Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""
-GRADES, BINDINGS, PAGES = "\0grades", "\0bindings", "\0pages"
+GRADES, BINDINGS, HOLDS = "\0grades", "\0bindings", "\0holds"
 """The subjects in the memory that hold these for all conditions."""
 
 
@@ -85,7 +84,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
         tracker.configure,
         tracker.status,
         problems=tracker.list_problems,
-        handlers={messages.Quorums: tracker.on_quorums},
+        handlers={messages.Quorums: tracker.on_quorums, messages.ReplacedFailing: tracker.on_replaced_failing},
         without_parent=lambda: loop.wake("orphaned", loop.now() + handover_file.ORPHAN_TIME, lambda _now: loop.stop()),
     )
     tracker.configure(document)
@@ -106,8 +105,7 @@ class Tracker:
         self._loop, self._send = loop, send
         grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
         self._carried_bindings = self._memory.take(BINDINGS, _parse_bindings) or {}
-        self._had_page: set[str] = self._memory.take(PAGES, set) or set()
-        """The names of the checks whose site has had a page at / on this host."""
+        self._holds = self._memory.take(HOLDS, functools.partial(_parse_holds, loop.now())) or {}
         recalled = self._memory.recall(bool)
         self._verdicts = Verdicts({**carried, **recalled}, grades)
         self._without_floor = Verdicts(
@@ -121,8 +119,8 @@ class Tracker:
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
-        self._comparisons: dict[tuple[str, ClientCondition], dict[str, Outcome]] = {}
-        """The client's requests that now also go to the partners, each with their last outcomes."""
+        self._responses: dict[CheckKey, Responses] = {}
+        """Of the conditions that time out during a hold."""
         self._reported: messages.TrackedChecks | None = None
 
     def configure(self, document: model.Document) -> None:
@@ -134,8 +132,7 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
-        self._comparisons.clear()
-        self._had_page &= self._plans.keys()
+        self._responses.clear()
         self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
@@ -161,7 +158,6 @@ class Tracker:
         ]
         self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
         self._rests.end_all()
-        keys += [CheckKey(name, partner) for name, own in self._comparisons for partner in own.partners]
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
     def status(self) -> dict[str, object]:
@@ -186,6 +182,14 @@ class Tracker:
                     text += " only because of floor"
                 self._without_floor.record(name, condition, text, self._loop.now(), success=not fails_open)
                 self._record(name, condition, text, success=up)
+
+    def on_replaced_failing(self, message: messages.ReplacedFailing) -> None:
+        """Begin a hold for each of these checks that is well, so that a fault can be told to have come with the VIP."""
+        fitness = self._verdicts.list_fitness()
+        for name in message.checks:
+            if fitness.get(name) is Fitness.FIT:
+                self._holds[name] = hold.begin(self._loop.now())
+        self._keep_holds()
 
     def _poll(self, name: str, now: float) -> None:
         plan = self._plans.get(name)
@@ -221,12 +225,7 @@ class Tracker:
     def _on_attempt(self, key: CheckKey, state: State, attempted: Outcome) -> None:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
-        if key.condition not in self._plans[key.service].conditions:
-            self._on_partner_attempt(key, attempted)
-            return
         outcome = self._follow_binding(key, attempted)
-        if isinstance(key.condition, ClientCondition) and outcome is not None:
-            outcome = self._judge_client_request(key.service, key.condition, attempted, outcome)
         if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
             self._record(key.service, key.condition, "not asked, because the port is closed", success=True)
@@ -241,55 +240,22 @@ class Tracker:
                 is_refusal=outcome.kind is FailureKind.REFUSED,
                 role=key.condition.read_role(outcome.kind),
                 outcome=outcome,
+                has_responses=self._look_for_responses(key.subject, outcome),
             )
             if attempted.ok and outcome is attempted and self._verdicts.is_steady(key.service, key.condition):
                 pause = self._plans[key.service].find_pause(key.condition)
                 self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
 
-    def _on_partner_attempt(self, key: CheckKey, outcome: Outcome) -> None:
-        for (name, own), outcomes in self._comparisons.items():
-            if name == key.service:
-                outcomes[key.server] = outcome
-                if outcome.ok and not self._verdicts.has_passed(name, own):
-                    self._verdicts.prolong_success(name, own, self._loop.now())
-
-    def _judge_client_request(
-        self, name: str, own: ClientCondition, attempted: Outcome, outcome: Outcome
-    ) -> Outcome | None:
-        """Return the outcome that counts; None also until the partners have responded, if it depends on them.
-
-        outcome: the attempt's, or what the application's sockets show instead.
-        """
-        if own.is_port_watched and not outcome.ok and outcome.kind is FailureKind.REFUSED:
-            return None
-        if own.is_named:
-            return outcome
-        has_passed = self._verdicts.has_passed(name, own)
-        if outcome.ok and not attempted.ok:
-            return outcome if has_passed else None
-        partners = self._comparisons.get((name, own), {})
-        judgement = judge_response(outcome, partners, has_passed=has_passed, had_page=name in self._had_page)
-        self._had_page = self._had_page | {name} if judgement.had_page else self._had_page - {name}
-        asks_partners = judgement.asks_partners and bool(own.partners) and self._should_serve(name)
-        self._compare(name, own, is_wanted=asks_partners)
-        return None if asks_partners and not partners else judgement.outcome
-
-    def _compare(self, name: str, own: ClientCondition, *, is_wanted: bool) -> None:
-        """Begin or end the same request to the partners."""
-        if is_wanted == ((name, own) in self._comparisons):
-            return
-        if is_wanted:
-            self._comparisons[name, own] = {}
-        else:
-            del self._comparisons[name, own]
-        self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
-
-    def _should_serve(self, name: str) -> bool:
-        """A backup need not serve the site if a part of it may only start with the VIP."""
-        plan = self._plans[name]
-        with contextlib.suppress(OSError):
-            return not plan.may_start_with_vip or not list_addresses().keys().isdisjoint(plan.places.vips)
-        return False
+    def _look_for_responses(self, key: CheckKey, outcome: Outcome) -> bool:
+        """Return whether the application has responded to a client since the timeout before this one."""
+        if key.service not in self._holds or outcome.ok or outcome.kind not in TIMEOUTS:
+            self._responses.pop(key, None)
+            return False
+        if key not in self._responses:
+            plan = self._plans[key.service]
+            ports = {key.condition.port, plan.client_port} - {0}
+            self._responses[key] = Responses({ip_address(vip).packed for vip in plan.vips}, ports)
+        return self._responses[key].look(self._loop.now())
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
@@ -318,6 +284,10 @@ class Tracker:
         self._report()
 
     def _report(self) -> None:
+        now, holds_before = self._loop.now(), self._holds
+        self._holds = hold.follow(holds_before, self._verdicts.verdicts, now)
+        if self._holds.keys() != holds_before.keys():
+            self._keep_holds()
         texts = {name: self._verdicts.describe(name) for name in self._plans}
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
@@ -330,7 +300,8 @@ class Tracker:
             failing_open,
             fitness,
             self._verdicts.list_roles(),
-            giving_errors=self._verdicts.list_giving_errors(),
+            symptoms=self._verdicts.list_symptoms(),
+            held=frozenset(name for name, each in self._holds.items() if self._verdicts.is_held(name, each, now)),
             remedies=self._verdicts.list_remedies(),
         )
         if report != self._reported:
@@ -353,7 +324,14 @@ class Tracker:
             for key, known in self._bindings.items()
         }
         self._memory.keep(BINDINGS, bindings)
-        self._memory.keep(PAGES, sorted(self._had_page))
+
+    def _keep_holds(self) -> None:
+        self._memory.keep(HOLDS, {name: each.taken_at for name, each in self._holds.items()})
+        self._memory.save()
+
+
+def _parse_holds(now: float, value: Any) -> dict[str, hold.Hold]:
+    return {name: hold.begin(now)._replace(taken_at=float(taken_at)) for name, taken_at in value.items()}
 
 
 def _parse_grades(now: float, value: Any) -> dict[str, Grade]:

@@ -7,25 +7,25 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..checks.outcome import NOT_FOUND, Outcome
+from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
-from ..plan.track_checks import ClientCondition
+from ..plan.track_checks import NetworkCondition, PageCondition
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
-from ..vrrp.fitness import Attempt, Fitness, Grade, Patience, begin_grade, grade_attempt
+from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
+from .hold import Failures, Hold, serves_somebody
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
     from ..succession import Lineage
 
-LIMIT_STATUS, LIMIT_MEMORY = 503, 60.0
-"""nginx limits a rate with this status, and lets some requests through. For so many seconds after a client's request
-has got through again, that status is therefore no failure. Otherwise the VIP would flee from its own clients."""
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
 or a restart of the checker says nothing about the service, and must not move an address."""
 _PLAIN_SUCCESS = Outcome(True, "")
+TIMEOUTS = (FailureKind.SILENT, FailureKind.UNREACHABLE)
+"""The failures of a slow application. One with a full queue does not even complete the handshake."""
 
 
 class Result(NamedTuple):
@@ -39,23 +39,20 @@ class Result(NamedTuple):
     text: str
     answered: float
     grade: Grade
+    failures: Failures
     unchecked: bool = False
     is_stale: bool = False
     is_standby: bool = False
     role: Role = Role.UNKNOWN
     """What the last failure says of the role."""
-    passed_at: float = 0.0
     success: Outcome | None = None
     """The last one of this process, which says what kind of primary the server is."""
     lineage: Lineage | None = None
     """The last one that the server has told, until its condition is down without one."""
-    is_error: bool = False
-    """The last attempt got a bad response, as opposed to silence, a refusal or a missing page."""
+    kind: FailureKind | None = None
+    """That of the last failure that this process has seen."""
     remedy: str = ""
     """For the way in which the last attempt has failed, if that is known."""
-    status: int = 0
-    """The HTTP status with which the last attempt has failed."""
-    limited_until: float = 0.0
 
 
 class Verdicts:
@@ -80,15 +77,10 @@ class Verdicts:
             for condition in plan.conditions:
                 rise, fall = plan.find_rise(condition), plan.find_fall(condition)
                 grade = self._carried_grades.get(identify_condition(name, plan, condition))
-                if isinstance(condition, ClientCondition):  # it is slow, so nothing waits for its first result
-                    grade = grade or Grade()
-                    is_up = not grade.was_down and grade.fitness is not Fitness.DEAD
-                    first = _first_score(plan, rise, fall, is_up)
-                else:
-                    first = _first_score(plan, rise, fall, verdicts.get(old_name))
+                first = _first_score(plan, rise, fall, verdicts.get(old_name))
                 if grade is None or first.verdict is None:
                     grade = begin_grade(now, is_up=first.verdict)
-                result = results.get((old_name, condition)) or Result(first, "", now, grade, passed_at=now)
+                result = results.get((old_name, condition)) or Result(first, "", now, grade, Failures(now))
                 self._results[name, condition] = result._replace(score=track.carry_over(result.score, rise, fall))
         self._plans, self._carried_grades = plans, {}
 
@@ -105,48 +97,37 @@ class Verdicts:
         is_refusal: bool = False,
         role: Role = Role.DENIES,
         outcome: Outcome = _PLAIN_SUCCESS,
+        has_responses: bool = False,
     ) -> None:
-        """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure."""
+        """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure.
+
+        has_responses: as in `Failures`.
+        """
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
-        if isinstance(condition, ClientCondition) and outcome.status == LIMIT_STATUS and now < before.limited_until:
-            self._results[name, condition] = before._replace(status=LIMIT_STATUS)
-            return
         score = track.after_result(before.score, success=success)
-        if isinstance(condition, ClientCondition) and not success and self.verdicts.get(name) is False:
-            score = before.score  # the fault is known, and a slow request must not prolong it
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
-        grade = grade_attempt(before.grade, attempt, self._find_patience(name, condition), now, is_up=score.up)
-        if isinstance(condition, ClientCondition) and attempt is Attempt.FAILED and 2 * score.score >= score.fall:
-            grade = before.grade  # an occasional error of a page must not keep a backup from replacing a hung master
+        grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
+        timeouts = before.failures.timeouts + 1 if outcome.kind in TIMEOUTS else 0
+        failures = Failures(before.failures.passed_at, before.failures.attempts + 1, timeouts, has_responses)
         self._results[name, condition] = Result(
             score,
             text,
             now,
             grade,
+            Failures(now) if success else failures,
             unchecked,
             is_standby=is_standby or (success and before.is_standby and not score.up),
             role=before.role if success else role,
-            passed_at=now if success else before.passed_at,
             success=outcome if success else before.success,
             lineage=outcome.lineage or (before.lineage if score.up and not success else None),
-            is_error=not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE and outcome.status != NOT_FOUND,
+            kind=before.kind if success else outcome.kind,
             remedy="" if outcome.ok or is_standby else suggest_remedy(outcome.kind, outcome.status),
-            status=outcome.status,
-            limited_until=now + LIMIT_MEMORY if success and before.status == LIMIT_STATUS else before.limited_until,
         )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
-
-    def _find_patience(self, name: str, condition: Condition) -> Patience:
-        """A fault that another condition shows too is no sporadic error of a page, so its end needs no longer wait."""
-        plan = self._plans[name]
-        others = (self._results[name, each].grade.fitness for each in plan.conditions if each != condition)
-        if isinstance(condition, ClientCondition) and max(others, default=Fitness.FIT) is Fitness.FIT:
-            return plan.find_patience(condition)
-        return plan.patience
 
     def record_silence(self, name: str, condition: Condition, text: str, now: float) -> None:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
@@ -165,7 +146,9 @@ class Verdicts:
     def prolong_success(self, name: str, condition: Condition, now: float) -> None:
         """Note that a condition rests, and its port is open. Otherwise the rest would come off yield_after."""
         before = self._results[name, condition]
-        self._results[name, condition] = before._replace(passed_at=now, grade=before.grade._replace(passed_at=now))
+        self._results[name, condition] = before._replace(
+            failures=Failures(now), grade=before.grade._replace(passed_at=now)
+        )
 
     def is_steady(self, name: str, condition: Condition) -> bool:
         """Return whether a condition passes, and has nothing left to prove after a failure."""
@@ -180,20 +163,31 @@ class Verdicts:
             if result.is_stale or (result.unchecked and not result.score.verdict)
         )
 
-    def has_passed(self, name: str, condition: Condition) -> bool:
-        """Return whether this process or its predecessor has seen a condition hold."""
-        return self._results[name, condition].grade.has_passed
+    def list_symptoms(self) -> dict[str, Symptom]:
+        """Return how each check fails that is down."""
+        return {name: self._find_symptom(name) for name, is_up in self.verdicts.items() if not is_up}
 
-    def list_giving_errors(self) -> frozenset[str]:
-        """The failing checks whose client's request gets bad responses.
+    def _find_symptom(self, name: str) -> Symptom:
+        """An application that has closed its port is stopping, and ends the connections that it has by itself."""
+        plan = self._plans[name]
+        down = {each: self._results[name, each] for each in plan.conditions if not self._results[name, each].score.up}
+        is_slow = all(result.kind is None or result.kind in TIMEOUTS for result in down.values())
+        is_stopping = any(result.kind is FailureKind.REFUSED for result in down.values())
+        errors = [each for each, result in down.items() if result.failures.attempts and not result.failures.timeouts]
+        if is_stopping or not errors:
+            return Symptom(is_slow)
+        is_of_page = any(isinstance(condition, PageCondition) for condition in errors)
+        return Symptom(is_slow, min(map(plan.find_interval, errors)), is_of_page)
 
-        A health page can fail while the site works, and so can a page that is only missing.
-        """
-        fitness = self.list_fitness()
-        return frozenset(
-            name
-            for (name, condition), result in self._results.items()
-            if isinstance(condition, ClientCondition) and result.is_error and fitness.get(name, 0) >= Fitness.FAILING
+    def is_held(self, name: str, hold: Hold, now: float) -> bool:
+        """Return whether a check has failed for long enough to move the VIP, and its hold keeps the VIP here."""
+        results = {each: self._results[name, each] for each in self._plans[name].conditions}
+        failing = {each: result for each, result in results.items() if result.grade.fitness >= Fitness.FAILING}
+        return bool(failing) and all(
+            isinstance(condition, NetworkCondition)
+            and result.grade.fitness is not Fitness.DEAD
+            and serves_somebody(result.failures, hold, now)
+            for condition, result in failing.items()
         )
 
     def list_remedies(self) -> dict[str, str]:
@@ -220,7 +214,7 @@ class Verdicts:
                 successes = [result.success for result in results if result.success is not None]
                 passing = Role.CLAIMS if len(successes) == len(results) else Role.UNKNOWN  # a verdict may be carried
                 role = max((result.role for result in failed), default=passing)
-                passed_at = min((result.passed_at for result in failed), default=0.0)
+                passed_at = min((result.failures.passed_at for result in failed), default=0.0)
                 roles[name] = TrackedRole(
                     role,
                     timeout,

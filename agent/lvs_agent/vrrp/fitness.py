@@ -41,6 +41,17 @@ class Attempt(enum.Enum):
     REFUSED = "nothing listens, or the unit does not run"
 
 
+class Symptom(NamedTuple):
+    """How a tracked object fails. It decides what becomes of the connections of a former master."""
+
+    is_slow: bool = False
+    """Its responses come too late, or not at all."""
+    error_interval: float = 0.0
+    """The seconds until its next attempt, if the last one has got an error; else 0."""
+    is_of_page: bool = False
+    """That error is one of the page in `probe`, which an application does not use to say that it is stopping."""
+
+
 class Patience(NamedTuple):
     """In seconds. failure: how long a failure has to last. recovery: how long the success after it has to last."""
 
@@ -71,11 +82,6 @@ class Grade(NamedTuple):
     steady_at: float = -math.inf
     was_down: bool = False
     refused_at: float = -math.inf
-
-    @property
-    def has_passed(self) -> bool:
-        """Whether a success is known."""
-        return self.passed_at > -math.inf
 
 
 def begin_grade(now: float, *, is_up: bool | None) -> Grade:
@@ -127,7 +133,7 @@ def scale_skew(fitness: Fitness, *, is_master_dead: bool) -> float:
 def dump_grade(grade: Grade) -> tuple[object, ...]:
     """Return a record for the next process. While attempts pass, it leaves out their time, and so does not change."""
     is_passing = grade.fitness is Fitness.FIT or grade.steady_at > grade.passed_at > grade.refused_at
-    is_up = grade.has_passed and not grade.was_down
+    is_up = grade.passed_at > -math.inf and not grade.was_down
     return (grade.fitness, None if is_passing and is_up else grade.passed_at, *grade[2:])
 
 

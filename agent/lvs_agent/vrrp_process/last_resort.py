@@ -8,10 +8,11 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from ..ipc import messages
 from ..problem import Finding, make_finding
 from ..vrrp import track
 from ..vrrp.fitness import Fitness
-from ..vrrp.planned import INSISTING
+from ..vrrp.planned import INSISTING, STANDBY
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 
@@ -28,8 +29,10 @@ _TRACKED_REASONS = (Reason.TRACKED_FAILS, Reason.FAILS_OPEN)
 class LastResort:
     """The impairments of the whole director, and the reasons that follow from what an instance tracks."""
 
-    def __init__(self, routers: Mapping[str, VirtualRouter], tracking: Tracking, arbiter: Arbiter) -> None:
-        self._routers, self._tracking, self._arbiter = routers, tracking, arbiter
+    def __init__(
+        self, routers: Mapping[str, VirtualRouter], tracking: Tracking, arbiter: Arbiter, send: messages.Send
+    ) -> None:
+        self._routers, self._tracking, self._arbiter, self._send = routers, tracking, arbiter, send
         self._impairments: dict[str, str] = {}
         """Why this director is impaired, by the source of the report."""
 
@@ -45,6 +48,16 @@ class LastResort:
         with self._arbiter.gather():
             for name in self._routers:
                 self.detect(name)
+
+    def on_master(self, name: str) -> None:
+        """Tell the tracker if an instance has replaced a failing master, whose fault may follow the VIPs."""
+        router = self._routers[name]
+        checks = tuple(each.name for each in router.plan.tracked if each.kind == "check" and each.yields)
+        if checks and router.reasons.heard_priority == STANDBY:
+            self._send(messages.ReplacedFailing(checks))
+
+    def _is_held(self, tracked: track.Tracked) -> bool:
+        return tracked.kind == "check" and tracked.name in self._tracking.held and not tracked.reverse
 
     def detect(self, name: str) -> None:
         """Add and remove the reasons of one instance."""
@@ -69,7 +82,7 @@ class LastResort:
     def _must_yield(self, router: VirtualRouter, tracked: track.Tracked, fitness: Fitness) -> bool:
         """A master has clients to lose, so it sits out a short failure. A backup has none, and must not preempt."""
         if router.machine.state is State.MASTER:
-            return fitness >= Fitness.FAILING
+            return fitness >= Fitness.FAILING and not self._is_held(tracked)
         if fitness is Fitness.DEAD:  # in a crash loop, its verdict may still be up
             return True
         may_preempt_early = fitness is Fitness.UNSTEADY and router.machine.settings.preempt
@@ -106,10 +119,12 @@ class LastResort:
             make_finding("last-resort", source, f"this director has priority 1 and yields to any other: {impairment}")
             for source, impairment in self._impairments.items()
         ]
-        for name in self._routers:
+        for name, router in self._routers.items():
             reasons = self._arbiter.list_reasons(name)
             texts = [reasons[reason] for reason in self._arbiter.decide(name).reasons if reason in _TRACKED_REASONS]
             if texts:
                 text = f"{name} has priority 1 and yields to any other director: {'; '.join(texts)}"
                 problems.append(make_finding("last-resort", name, text))
+            elif router.machine.state is State.MASTER and any(map(self._is_held, router.plan.tracked)):
+                problems.append(make_finding("fault-follows-vip", name, f"the fault has followed {name} to this host"))
         return problems

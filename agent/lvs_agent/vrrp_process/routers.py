@@ -121,7 +121,7 @@ class Routers:
             ),
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
-        self.last_resort = LastResort(self.routers, self.tracking, self.arbiter)
+        self.last_resort = LastResort(self.routers, self.tracking, self.arbiter, self.send_to_parent)
         self.primary_role = PrimaryRole(
             loop, self.routers, self.tracking, self.arbiter, self._apply_tracking, send_to_parent
         )
@@ -658,6 +658,7 @@ class Routers:
                 self.units.after_addresses(self.routers[each], functools.partial(self.resets.on_left_master, each))
             elif after[each].state is State.MASTER:
                 self.primary_role.on_master(each)
+                self.last_resort.on_master(each)
             self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())

@@ -52,19 +52,19 @@ def list_standings(
     failing = {("check", name) for name in tracking.failing_open}
     without_role = {name for name, instance in routers.items() if _has_lost_role(instance)}
     for name, instance in routers.items():
+        symptoms = []
         for each in instance.plan.tracked:
             if (each.weight or each.yields) and track.is_failing(each, verdicts.get((each.kind, each.name))):
                 failing.add((each.kind, each.name))
+                symptoms.append(tracking.find_symptom(each))
         penalty = sum(_find_penalties(instance, verdicts).values())
         reasons = frozenset(arbiter.list_reasons(name))
-        checks = (each.name for each in instance.plan.tracked if each.kind == "check" and not each.reverse)
-        gives_errors = not tracking.giving_errors.isdisjoint(checks)
         standings[name] = messages.Standing(
             reasons,
             arbiter.find_base_priority(name),
             penalty,
             bool(instance.kernel.refused),
-            gives_errors,
+            tuple(symptoms),
             has_lost_role=not without_role.isdisjoint(members.get(name, (name,))),
         )
         troubles += _list_troubles(

@@ -22,7 +22,7 @@ from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
-from ..vrrp.fitness import Attempt, Fitness, Grade, begin_grade, grade_attempt
+from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
 from .watching import Files, Processes
 
 if TYPE_CHECKING:
@@ -57,8 +57,8 @@ class Tracking:
         self._on_score = on_score
         self.failing_open: frozenset[str] = frozenset()
         """The checks that are up only because `floor` keeps failed servers."""
-        self.giving_errors: frozenset[str] = frozenset()
-        """The failing checks whose client's request gets bad responses."""
+        self.held: frozenset[str] = frozenset()
+        """The checks whose failure has followed the VIP, and so does not move it again."""
         self.roles: dict[tuple[str, str], TrackedRole] = {}
         """Of the checks and scripts with one_primary, by kind and name."""
         self.unasked: set[tuple[str, str]] = set()
@@ -82,6 +82,7 @@ class Tracking:
         self._check_texts: Mapping[str, str] = {}
         self._check_remedies: Mapping[str, str] = {}
         self._check_fitness: Mapping[str, Fitness] = {}
+        self._check_symptoms: Mapping[str, Symptom] = {}
         self._unchecked: frozenset[str] = frozenset()
         self._files, self._processes = Files(loop, self.set_verdict), Processes(loop, self.set_verdict)
         self._bfd_states = BfdSessions(loop, lambda name, verdict: self.set_verdict("bfd", name, verdict), settled)
@@ -128,8 +129,8 @@ class Tracking:
         """Take the tracker process's report, which may come before or after the plan that names its checks."""
         self._check_verdicts, self._check_texts, self._unchecked = message.verdicts, message.texts, message.unchecked
         is_graded_anew = (message.failing_open, message.fitness) != (self.failing_open, self._check_fitness)
-        is_graded_anew |= message.giving_errors != self.giving_errors
-        self.giving_errors, self._check_remedies = message.giving_errors, message.remedies
+        is_graded_anew |= message.held != self.held
+        self.held, self._check_symptoms, self._check_remedies = message.held, message.symptoms, message.remedies
         self.standbys, self.failing_open, self._check_fitness = message.standbys, message.failing_open, message.fitness
         before = self.roles
         self.roles = {key: role for key, role in before.items() if key[0] != "check"}
@@ -147,6 +148,15 @@ class Tracking:
         if each.kind == "check":
             return self._check_fitness.get(each.name, by_verdict)
         return self.grades[each.name].fitness if each.name in self.grades else by_verdict
+
+    def find_symptom(self, each: track.Tracked) -> Symptom:
+        """Return how a tracked object fails. Only checks and scripts make attempts that get an error."""
+        if each.kind == "check" and not each.reverse:
+            return self._check_symptoms.get(each.name, Symptom())
+        status = self._exit_statuses.get(each.name, 0) if each.kind == "script" and not each.reverse else 0
+        if status in (0, TIMED_OUT):
+            return Symptom(is_slow=status == TIMED_OUT)
+        return Symptom(error_interval=self._plans[each.name].interval)
 
     def _apply_checks(self) -> None:
         for name in self._check_names & self._check_verdicts.keys():
@@ -219,6 +229,7 @@ class Tracking:
             if status != self._exit_statuses.get(name):
                 log.info(events.TRACKED, "script", name, _describe_exit(status))
                 self._exit_statuses[name] = status
+                changed |= not self.scores[name].up  # its symptom
             if status == NOT_STARTED and self.scores[name].verdict is False:
                 continue
             has_passed = status in (0, NOT_STARTED)

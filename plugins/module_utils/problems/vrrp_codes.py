@@ -77,7 +77,15 @@ CODES = (
         Source.AGENT,
         "A tracked object fails and lowers the priority, or a tracked script cannot be started.",
         "repair what is tracked, or correct its check",
-        covered_by=("tracker-down", "last-resort"),
+        covered_by=("tracker-down", "last-resort", "fault-follows-vip"),
+    ),
+    Code(
+        "fault-follows-vip",
+        ERROR,
+        Source.AGENT,
+        "The master's check fails as the former master's did, as under overload, so the VIP is not moved again.",
+        "reduce the load or repair what the hosts share; `lvs-agent standby` moves the VIP nevertheless",
+        covered_by=("tracker-down",),
     ),
     Code(
         "tracked-unchecked",

@@ -13,6 +13,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     progress,
     real_servers,
     removal,
+    upgrade_steps,
     waiting,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
@@ -48,11 +49,12 @@ def format_order(change: Change) -> str:
 
 
 def list_warnings(change: Change) -> list[str]:
-    """Return, before the turns, what clusters without protection will lose."""
+    """Return, before the turns, what clusters without protection will lose, and the steps of an upgrade."""
     warnings = []
     for name, cluster in admission.decide(change).admitted.items():
         if text := admission.describe_losses(change, cluster):
             warnings.append(_label(change, name) + text)
+        warnings += [_label(change, name) + step for step in upgrade_steps.list_steps(cluster)]
     return warnings
 
 

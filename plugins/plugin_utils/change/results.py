@@ -345,6 +345,7 @@ class Run:
             is_guarded=bool(inspection.get("is_guarded", True)),
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
+            has_unchecked_site=host in self._check.get("unchecked_sites", ()),
             changes_engine=self.kind is not Kind.ROLLBACK
             and standing.engine not in ("", self._read(host, "lvs_health_first").get("engine")),
             wants_agent=bool(inspection.get("version")),

@@ -26,8 +26,8 @@ AWKWARD = {
     "client certificate, nginx": {"type": "https", "port": 8006},
 }
 PROXIES = {
-    "HAProxy": {"port": 80, "path": "/health"},
-    "nginx": {"type": "https", "port": 8443, "path": "/health", "virtualhost": SITE},
+    "HAProxy": {"port": 80, "path": "/health", "probe": {"path": "/"}},
+    "nginx": {"type": "https", "port": 8443, "path": "/health", "virtualhost": SITE, "probe": {"path": "/"}},
     "named page": {"port": 8004, "path": "/health", "probe": {"port": 8007, "path": "/cart", "host": SITE}},
 }
 VIPS = {name: f"10.0.0.{number}" for number, name in enumerate({**AWKWARD, **PROXIES}, 100)}

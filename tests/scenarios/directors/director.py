@@ -244,6 +244,9 @@ class Director:
     def holds(self, address):
         return address in self.kernel.addresses
 
+    def responds_to_clients(self):
+        return False
+
     page_status = 200
     """Of the site that `listens`."""
 

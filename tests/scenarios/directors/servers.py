@@ -33,6 +33,17 @@ def is_port_open(check):
     return outcome.kind not in (FailureKind.REFUSED, FailureKind.UNREACHABLE)
 
 
+class Responses:
+    """What the connections of the VIPs show of the application. `Director.responds_to_clients` gives it."""
+
+    def __init__(self, _addresses, _ports):
+        self._has_looked = False
+
+    def look(self, _now):
+        has_looked, self._has_looked = self._has_looked, True
+        return has_looked and running.process.director.responds_to_clients()
+
+
 class Nodes(nodes_io.Nodes):
     def _ask(self, now):
         director = self._loop.process.director

@@ -19,7 +19,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     digest_routers,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import examination, report, running, stages
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
+    examination,
+    report,
+    running,
+    stages,
+    upgrade_steps,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
     Change,
     Cluster,
@@ -117,6 +123,26 @@ def test_an_agent_before_1_5_stops_every_change_of_its_cluster(kind):
     stages_that_change = (Stage.END_PENDING, Stage.PREPARE, Stage.UNPACK, Stage.SHARE, Stage.TURN, Stage.REMOVE)
     assert [stage for stage in stages_that_change if play.ask(stage)] == []
     assert "d2: lvs-agent 1.4.0 is too old for this collection: install lvs.cluster 1.5," in play.failure
+
+
+@pytest.mark.parametrize(
+    ("version", "lines", "is_named"),
+    [
+        ("1.5.0", "yield_on_failure\nclient_port 80", True),
+        ("1.6.0", "yield_on_failure\nclient_port 80", False),
+        ("1.5.0", "yield_on_failure\nclient_port 80\nprobe {\npath /cart\n}", False),
+        ("1.5.0", "yield_on_failure\nclient_port 25", False),
+        ("1.5.0", "client_port 80", False),
+    ],
+)
+def test_an_upgrade_names_the_line_that_lets_errors_of_the_site_move_the_vip(version, lines, is_named):
+    instance = f"interface eth0\nvirtual_router_id 1\nvirtual_ipaddress {{\n{VIP}\n}}\ntrack_check {{\nweb\n}}"
+    text = f"vrrp_track_check web {{\nunit nginx\n{lines}\n}}\nvrrp_instance V {{\n{instance}\n}}\n"
+    document = conf.read(text, "keepalived.conf").document
+    play, standing = Play(NEW, kind=Kind.UPGRADE), replace(NEW, agent_version=version)
+    is_unchecked = upgrade_steps.has_unchecked_site(document)
+    play.set("d2", inspected=standing, wants_agent=True, lacks_version=True, has_unchecked_site=is_unchecked)
+    assert ["`probe: {path: /}`" in text for text in report.list_warnings(play.change)] == [True] * is_named
 
 
 def test_the_present_master_counts_and_not_the_priority():

@@ -22,7 +22,8 @@ from lvs_agent.finishing.departure import (
 
 ALONE, MOVED = Situation(Successor.UNKNOWN), Situation(Successor.ABLE)
 FAILING, FAULT = MOVED._replace(is_failing=True), MOVED._replace(is_fault=True)
-ERRORS = FAILING._replace(gives_errors=True)
+ERRORS, SLOW = FAILING._replace(error_interval=0.2), FAILING._replace(is_slow=True)
+PAGE_ERRORS = FAILING._replace(error_interval=2)
 SHARED = ERRORS._replace(is_shared_failure=True)
 BUSY, IDLE, UNHEARD = Traffic(3, 0, 0), Traffic(3, 1, 600), Traffic(3, 600, 600)
 
@@ -49,8 +50,12 @@ CASES = {
     "anti-spoofing": ({0: MOVED, 7: MOVED}, UNHEARD, Reset.SILENCE),
     "nor does the silence while the successor is replaced": ({0: MOVED, 9: ALONE, 13: MOVED}, UNHEARD, Action.FINISH),
     "a failing application that serves": ({0: FAILING, 299: FAILING}, BUSY, Action.FINISH),
-    "one that hangs": ({0: FAILING}, IDLE, Reset.HUNG),
-    "one that hangs on the successor too": ({0: SHARED}, IDLE, Action.FINISH),
+    "one that serves nobody": ({0: FAILING, 2: FAILING}, IDLE, Reset.HUNG),
+    "but its fault may still show on the successor": ({0: FAILING, 1: FAILING}, IDLE, Action.FINISH),
+    "a full proxy whose clients are idle": ({0: SLOW, 299: SLOW}, IDLE, Action.FINISH),
+    "a slow one that has not yet read all": ({0: SLOW, 299: SLOW}, BUSY._replace(has_unread=True), Action.FINISH),
+    "one that hangs": ({0: SLOW}, IDLE._replace(has_unread=True), Reset.HUNG),
+    "one that hangs on the successor too": ({0: SHARED, 9: SHARED}, IDLE._replace(has_unread=True), Action.FINISH),
     "an operator cannot wait": ({0: MOVED._replace(is_asked=True)}, BUSY, Reset.ASKED),
 }
 
@@ -75,20 +80,24 @@ def test_idle_clients_are_probed_and_not_reset_when_the_busy_ones_have_left():
 
 
 LEAVING = {
-    "a keep-alive client sits out a short silence": ({0: FAILING, 14: FAILING}, (14, 14), False),
+    "slowness resets nobody": ({0: SLOW, 299: SLOW}, (299, 299), False),
+    "a keep-alive client sits out a short failure": ({0: FAILING, 14: FAILING}, (14, 14), False),
     "but not a longer one": ({0: FAILING, 15: FAILING}, (15, 15), True),
     "a download goes on": ({0: ERRORS, 200: ERRORS}, (-1, 200), False),
     "a host that has recovered": ({0: ERRORS, 5: MOVED, 200: MOVED}, (200, 200), False),
     "a second failure counts from its beginning": ({0: FAILING, 5: MOVED, 20: FAILING, 34: FAILING}, (34, 34), False),
-    "a client that has got an error leaves at once": ({0: ERRORS, 1: ERRORS}, (0.5, 0.5), True),
-    "also during a standby": ({0: MOVED, 9: MOVED._replace(gives_errors=True), 10: ERRORS}, (9.5, 9.5), True),
+    "a client that has got an error leaves soon": ({0: ERRORS, 2: ERRORS}, (0.5, 0.5), True),
+    "but not before an overloaded host can recover": ({0: ERRORS, 1.9: ERRORS}, (1, 1), False),
+    "which a check shows later that runs less often": ({0: PAGE_ERRORS, 4.9: PAGE_ERRORS}, (4, 4), False),
+    "that time begins with the move": ({0: ERRORS._replace(successor=Successor.UNKNOWN), 2: ERRORS}, (2, 2), False),
+    "and again after a success": ({0: ERRORS, 1: FAILING, 1.2: ERRORS, 3: ERRORS}, (3, 3), False),
     "an upload has time to finish": ({0: ERRORS, 14: ERRORS}, (14, -1), False),
     "the successor is no better": ({0: SHARED, 200: SHARED}, (200, 200), False),
-    "until it recovers": ({0: SHARED, 200: ERRORS, 201: ERRORS}, (201, 201), True),
+    "until it recovers": ({0: SHARED, 200: ERRORS, 202: ERRORS}, (201, 201), True),
 }
 """With the times of the client's last request, and of the last response to it."""
 
 
 @pytest.mark.parametrize(("history", "times", "leaves"), LEAVING.values(), ids=LEAVING)
 def test_clients_that_go_on_sending_leave_a_failing_host(history, times, leaves):
-    assert must_leave(follow_all(history), *times, max(history)) is leaves
+    assert must_leave(follow_all(history), history[max(history)], *times, max(history)) is leaves

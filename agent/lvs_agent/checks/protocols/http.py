@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 
 from ...network import format_endpoint
 from ...text import octets
-from ..outcome import NOT_FOUND, Conversation, Outcome, Step
+from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import extract_server_name
 from .excerpt import TLS_ALERT
 from .http_body import Body, choose_body
@@ -320,7 +320,7 @@ def evaluate_response(url: Url, status: int, digest: str, body: bytes) -> Outcom
 
 @lru_cache(maxsize=256)
 def _success(path: str, status: int) -> Outcome:
-    return Outcome(True, describe_status(path, status), status=status if status == NOT_FOUND else 0)
+    return Outcome(True, describe_status(path, status))
 
 
 def describe_status(path: str, status: int) -> str:

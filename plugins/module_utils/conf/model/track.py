@@ -88,7 +88,9 @@ class VrrpTrackCheck(Declared):
         Flag(), "it is only a warning if client_port has never been open on the VIPs, while another port is"
     )
     virtualhost: str | None = key(Word(), "name of the site, for HTTP checks and for the client's request")
-    probe: Probe | None = key(Block(Probe), "the client's request, in place of one for / that may get any status < 500")
+    probe: Probe | None = key(
+        Block(Probe), "a real page for the client's request; with yield_on_failure it must pass too"
+    )
     one_primary: bool | None = key(
         Flag(), "only the primary passes: it keeps its clients through a hiccup, and a second one gets none"
     )
