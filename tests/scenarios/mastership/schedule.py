@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 from typing import NamedTuple
 
+from .. import seeds
 from . import faults
 from .sites import FEATURES, LAYOUTS, Site
 
@@ -82,28 +83,9 @@ def draw(seed, themes=THEMES):
 
 def shrink(schedule, fails):
     """Return a schedule that still fails, without the faults, features and directors that it does not need."""
-    edits = [(_remove_fault, fault) for fault in reversed(schedule.faults)]
-    edits += [(_change_site, {"directors": 2}), (_change_site, {"layout": "one"}), (_change_site, {"features": ()})]
-    edits += [(_remove_feature, feature) for feature in schedule.site.features]
-    for edit, subject in edits:
-        smaller = edit(schedule, subject)
-        if smaller != schedule and _is_valid(smaller) and fails(smaller):
-            schedule = smaller
-    return schedule
+    return seeds.shrink(schedule, fails, _is_valid, ({"directors": 2}, {"layout": "one"}))
 
 
 def _is_valid(schedule):
     kinds = faults.weigh_kinds(schedule.site)
     return all(fault.kind in kinds and fault.director <= schedule.site.directors for fault in schedule.faults)
-
-
-def _remove_fault(schedule, fault):
-    return schedule._replace(faults=tuple(each for each in schedule.faults if each != fault))
-
-
-def _change_site(schedule, fields):
-    return schedule._replace(site=schedule.site._replace(**fields))
-
-
-def _remove_feature(schedule, feature):
-    return _change_site(schedule, {"features": tuple(each for each in schedule.site.features if each != feature)})

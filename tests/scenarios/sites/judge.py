@@ -1,0 +1,137 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares a run with the short form to the same run with keepalived's usual file, and `status` to what clients see.
+
+Each rule yields its violations, whose first word names the rule. A run in which our clients lose more passes only by
+the exceptions here. The docstring of each is its reason.
+"""
+
+import math
+from collections import Counter
+
+from . import faults
+from .runs import Run
+from .sites import BALANCED, FLOATING
+
+CLEAN_TIME = 60.0
+"""The most seconds for which `status` may be clean while most requests fail."""
+ALARM_TIME = 45.0
+"""Seconds after a fault in which `status` may still be critical."""
+
+
+def find_violation(schedule, used=None):
+    """Return the first violation, or ''. used: a Counter for the exceptions that the schedule needs."""
+    return compare(Run(schedule).record(), Run(schedule, is_usual=True).record(), used)
+
+
+def compare(ours, usual, used=None):
+    used = Counter() if used is None else used
+    for rule in (_check_streams, _check_requests, _check_silence, _check_alarms):
+        for violation in rule(ours, usual, used):
+            return violation
+    return ""
+
+
+# Exceptions for losses. Each says whether it covers one, and the losses that it covers are left out of both runs.
+
+
+def dead_server(_run, loss):
+    """A stream ends with its application, whatever the cluster does, and nobody knows which host will fail next."""
+    return loss.has_lost_server
+
+
+def unseen_fault(_run, loss):
+    """No declared check shows the fault of this host, so it is luck whether the clients are there."""
+    is_applications = loss.failure.startswith("status") or (loss.failure == "timeout" and loss.has_lost_server)
+    return loss.passes_checks and is_applications
+
+
+def bound_proxy(run, loss):
+    """The usual file cannot ask a proxy that is bound to the VIP. Ours does, and moves the clients to one that passes."""
+    return "bound" in run.site.features and loss.has_better_server
+
+
+def _find_excess(ours, usual, results, exceptions, used):
+    """Return our losses and the number of the usual file's, each without as many exceptions as it takes."""
+    lost, baseline = ([each for each in results(run.clients) if each.failure] for run in (ours, usual))
+    for exception in exceptions:
+        if len(lost) <= len(baseline):
+            break
+        excess = len(lost) - len(baseline)
+        lost = [each for each in lost if not exception(ours, each)]
+        baseline = [each for each in baseline if not exception(usual, each)]
+        used[exception.__name__] += len(lost) - len(baseline) < excess
+    return lost, len(baseline)
+
+
+def _describe(losses):
+    return ", ".join(f"{count} {failure}" for failure, count in Counter(each.failure for each in losses).most_common())
+
+
+def find_loss(run, other):
+    """Return how the clients of a run fare worse than those of another, or ''."""
+    return next((text for rule in (_check_streams, _check_requests) for text in rule(run, other, Counter())), "")
+
+
+def _check_streams(ours, usual, used):
+    lost, baseline = _find_excess(ours, usual, lambda clients: clients.streams, (dead_server, bound_proxy), used)
+    if len(lost) > baseline:
+        yield f"streams: {len(lost)} broke ({_describe(lost)}), against {baseline}"
+
+
+def chance(run, baseline):
+    """Where a share of the requests fails, the counts of two equal clusters differ too: by twice their deviation."""
+    return 2 * math.sqrt(baseline) * any(fault.kind in faults.BY_CHANCE for fault in run.schedule.faults)
+
+
+def _check_requests(ours, usual, used):
+    lost, baseline = _find_excess(ours, usual, lambda clients: clients.requests, (unseen_fault,), used)
+    if len(lost) > baseline + chance(ours, baseline):
+        yield f"requests: {len(lost)} failed ({_describe(lost)}), against {baseline}"
+    used[chance.__name__] += len(lost) > baseline
+
+
+# Exceptions for a clean status. Each says whether it covers a failed request.
+
+
+def no_web_site(run, _loss):
+    """The file names only a unit, or only a port of a TCP service. So the agents have no request to send."""
+    return (run.site.kind, run.site.declared) in ((FLOATING, "unit"), (BALANCED, "port"))
+
+
+def hidden_page(run, loss):
+    """The site turns the directors away, or has nothing at /. It then gives them the same as when it is healthy."""
+    hiding = {"allow_list_403", "allow_list_closes", "front_404", "front_503", "front_closes"}
+    is_hidden = not hiding.isdisjoint(run.site.features) and run.site.declared != "probe"
+    return is_hidden and loss.failure.startswith("status") and loss.passes_checks
+
+
+def _find_clean_outage(run, exceptions):
+    """Return the beginning of a time in which `status` is clean for too long, or None."""
+    since = None
+    for look, following in zip(run.looks, run.looks[1:]):
+        requests = [each for each in run.clients.requests if look.time <= each.began < following.time]
+        losses = [each for each in requests if each.failure and not any(covers(run, each) for covers in exceptions)]
+        is_wrong = not look.problems and 2 * len(losses) > len(requests)
+        since = (look.time if since is None else since) if is_wrong else None
+        if since is not None and look.time - since >= CLEAN_TIME:
+            return since
+    return None
+
+
+def _check_silence(ours, _usual, used):
+    exceptions = (no_web_site, hidden_page)
+    if _find_clean_outage(ours, ()) is None:
+        return
+    since = _find_clean_outage(ours, exceptions)
+    if since is not None:
+        yield f"clean: most requests fail for a minute from {since:.0f}, and status has no problem"
+    used.update(each.__name__ for each in exceptions if _find_clean_outage(ours, (each,)) is None)
+
+
+def _check_alarms(ours, _usual, _used):
+    for look in ours.looks:
+        is_healthy = not any(begin <= look.time <= end + ALARM_TIME for begin, end in ours.fault_times)
+        codes = sorted(code for severity, code in look.problems if severity == "critical")
+        if is_healthy and codes:
+            yield f"alarm: the site is healthy at {look.time:.0f}, and status is critical: {', '.join(codes)}"
