@@ -321,6 +321,7 @@ tiers:
     test_no_damaged_*: all
     test_no_damaged_*[None]: ci
   tests/scenarios/test_probed_site.py: {test_a_restart_in_an_outage_*: ci}
+  tests/scenarios/test_reported_site.py: ci
   tests/scenarios/test_random_faults.py: ci
   tests/scenarios/test_refresh.py: {test_thousands_*: all}
   tests/scenarios/test_shared_address.py: {"*": ci, test_each_gets_*: quick, test_a_stop_*: quick, "*_that_it_cannot_see": all}

@@ -5,3 +5,9 @@ bugfixes:
 breaking_changes:
   - An error or a timeout of ``/`` no longer reverts a change unless a check or ``probe`` names that page. The verdict still reports it, and a
     request that no longer gets a connection still reverts. To let the page decide, write ``probe`` with ``path`` ``/`` in the service.
+minor_changes:
+  - The status reports a site that fails most requests within a minute, also while its VIP moves. A floating IP whose application listens only on
+    loopback is critical once clients are refused.
+  - A ``/`` that nobody has named is no longer critical if it is slow, closes the connection, or gives status 503 to some requests. The master
+    warns with ``probe-inconclusive`` instead, and also if that page has never worked. Name a page in ``probe`` to end the warning.
+  - Linked directors request the page in the ``probe`` of a service between plays too, in place of ``/``.

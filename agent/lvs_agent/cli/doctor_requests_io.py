@@ -112,7 +112,7 @@ class _Survey:
                 counts[name] = target["count"]
         if not counts:
             return
-        prober = Prober(self._document, with_pages=True)
+        prober = Prober(self._document)
         results = prober.send(counts)
         has_failed = any(result.served < result.sent for result in results.values())
         firewall, new = (host_io.read_firewall(), self._list_new()) if has_failed else (None, [])

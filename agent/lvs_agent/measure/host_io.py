@@ -12,10 +12,9 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io, servers_io
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
-    HANDSHAKE,
-    HTTP_STATUS,
     NOT_MEASURED,
-    make_request,
+    SERVED,
+    Symptom,
     read_symptom,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.wire_io import WireTransport
@@ -25,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.guessed_port im
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import Forward, Tunnel
-from . import clients, failures, streaks
+from . import arrivals_io, clients, failures, streaks
 from .messages import Result
 from .plan import describe_pool, plan_probes
 from .record import Answers, Failure, Questions
@@ -48,8 +47,8 @@ _METHODS = {Forward.MASQ: "NAT", Forward.TUN: "TUN"}
 class Prober:
     """The probes of one file on this host."""
 
-    def __init__(self, document: model.Document, *, with_pages: bool = False) -> None:
-        self.plan = plan_probes(document, with_pages=with_pages)
+    def __init__(self, document: model.Document) -> None:
+        self.plan = plan_probes(document)
         self._links: dict[str, Link] = {}
         self._links_expire_at = 0.0
         self._samples: dict[tuple[str, str], clients.Sample] = {}
@@ -88,21 +87,14 @@ class Prober:
         """As a master, ask the servers, and look at the firewall and the clients. Raises host_io.ProbeError."""
         began = time.monotonic() - questions.age
         probes, links = self.plan.probes, self._read_links()
-        paths = []
-        for name, servers in questions.servers.items():
-            probe = probes[name]
-            if name in questions.rate_limited and (probe.request.repeats_check or probe.request.guesses_page):
-                probe = probe._replace(target={**probe.target, "request": make_request(HANDSHAKE)})
-            paths += [make_path(probe, server) for server in servers]
-        groups = servers_io.measure_groups(paths, links, self.plan.vips)
-        at_servers = {one["service"]: one for one in servers_io.select_failing(groups)}
+        paths = [make_path(probes[name], server) for name, servers in questions.servers.items() for server in servers]
+        at_servers = {one["service"]: one for one in servers_io.find_failing(paths, links, self.plan.vips)}
         pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
         new = self._list_new_connections(sender, pools)
         age = time.monotonic() - began
         firewall = host_io.read_firewall() if questions.failed else None
 
-        direct_results = [(one["service"], make_result(one)) for one in itertools.chain(*groups)]
-        answers = Answers({}, {}, {}, direct_results)
+        answers = Answers({}, {}, {})
         for name, pool in pools.items():
             probe = probes[name]
             stuck_server = self._find_stuck_server(sender, name, pool, new[name])
@@ -172,11 +164,17 @@ class Prober:
 
 
 def add_other_port(failure: Failure, probe: Probe, firewall: Sequence[FirewallTable] | None) -> Failure:
-    """Note if this host has another port open in place of a guessed one."""
+    """Note if this host has another port open in place of a guessed one, and if most clients try the closed one."""
     if not probe.is_port_guessed:
         return failure
     other = find_other_port(probe.target["address"], probe.target["port"], host_io.read_listeners("tcp"), firewall)
-    return failure._replace(facts=failure.facts._replace(may_serve_only_check=bool(other)))
+    facts = failure.facts._replace(may_serve_only_check=bool(other))
+    if other:
+        ports = [flow.destination_port for flow in arrivals_io.list_arrivals(probe.target["address"])]
+        refused = ports.count(probe.target["port"])
+        if refused >= clients.MIN_STUCK and refused > len(ports) - refused:
+            facts = facts._replace(clients=Clients.STUCK)
+    return failure._replace(facts=facts)
 
 
 def make_path(probe: Probe, server: Destination) -> servers_io.DataPath:
@@ -189,14 +187,11 @@ def make_result(measurement: Measurement) -> Result:
     """Return the part of a measurement that its judge needs."""
     if measurement["result"] == NOT_MEASURED:
         return Result(NOT_MEASURED, measurement["detail"])
-    detail, symptom = measurement["detail"], read_symptom(measurement)
-    if not detail and "rate_limit" in measurement:
-        detail, symptom = (
-            f"{HTTP_STATUS} {measurement['rate_limit']}",
-            symptom._replace(status=measurement["rate_limit"]),
-        )
+    result, symptom = measurement["result"], read_symptom(measurement)
+    if result == SERVED:
+        symptom = Symptom(status=measurement.get("earlier_status", 0))
     return Result(
-        measurement["result"], detail, measurement["source"], measurement["sent"], measurement["served"], symptom
+        result, measurement["detail"], measurement["source"], measurement["sent"], measurement["served"], symptom
     )
 
 

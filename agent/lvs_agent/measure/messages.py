@@ -24,6 +24,7 @@ class Result(NamedTuple):
     """The end of one probe.
 
     detail: if all requests were served, it may name an HTTP status that one of them got.
+    symptom: if all requests were served, its status is that of an earlier try which has failed.
     source: the sender's address, or '' if it has sent nothing.
     """
 

@@ -67,14 +67,11 @@ class Pool(NamedTuple):
     """Why no request may pass the table now."""
 
 
-def plan_probes(document: model.Document, *, with_pages: bool = False) -> Plan:
-    """Make the plan. with_pages: request what `probe` names, which can be a MiB."""
+def plan_probes(document: model.Document) -> Plan:
+    """Make the plan."""
     expected = expectations.derive(document)
     expected["namespace"] = document.net_namespace_ipvs or ""  # the caller is inside net_namespace
     services = {service["name"]: service for service in expected["services"]}
-    if not with_pages:
-        for service in services.values():
-            service.pop("page", None)
     routers = {item["address"]: router for router in expected["routers"] for item in router["addresses"]}
     is_in_cloud = any(instance.acquire for instance in document.vrrp_instances)
     description: Description = {"directors": {"": expected}, "addresses": {}, "digests": {}}

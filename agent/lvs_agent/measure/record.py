@@ -22,6 +22,9 @@ LASTING = 20.0
 """Seconds after which a failure counts. A failover is over sooner, and usual checks have taken a dead server out."""
 STUCK_TIME = 60.0
 """Seconds for which stuck clients are remembered."""
+RECOVERY_TIME, UNSEEN_TIME = 14.0, 60.0
+"""Seconds of served requests, or without any result, after which the next failure is a new one. So a site that fails
+most requests is reported although some pass, and although its VIP moves."""
 
 
 class Failure(NamedTuple):
@@ -42,8 +45,6 @@ class Questions(NamedTuple):
     """Probes that cannot tell, and whose clients may."""
     failing: Collection[str]
     """Probes that were failing before this round. The clients of others may have connected before the fault."""
-    rate_limited: Collection[str]
-    """Probes whose servers get only a handshake, because a request could make the master's next health check fail."""
     age: float
     """Seconds since the round began."""
 
@@ -55,8 +56,6 @@ class Answers(NamedTuple):
     stuck_servers: dict[str, str]
     clients: dict[str, Clients]
     """For the watched probes."""
-    direct_results: list[tuple[str, Result]]
-    """One for each server that the master has asked."""
 
 
 class Record(NamedTuple):
@@ -72,16 +71,40 @@ class Record(NamedTuple):
     stuck_at: float = -math.inf
     excuse: Excuse | None = None
     """The last one. It counts while the state is EXCUSED."""
+    is_page_failing: bool = False
+    """The excuse is about a page that nobody has named, so nothing shows whether clients fail too."""
+    failed_at: float = -math.inf
+    served_at: float = -math.inf
 
 
-def note_served(due: float) -> Record:
+def note_served(record: Record, due: float, now: float) -> Record:
     """Return the record after requests that were all served."""
-    return Record(State.SERVED, due=due, history=History.PASSED)
+    served = Record(State.SERVED, due=due, history=History.PASSED, served_at=now)
+    if now - record.failed_at >= RECOVERY_TIME:
+        return served
+    return served._replace(due=now + SUSPECT_INTERVAL, failing_since=record.failing_since, failed_at=record.failed_at)
 
 
 def note_skipped(record: Record, reason: str, due: float) -> Record:
     """Return the record after a round without a measurement."""
-    return Record(State.UNKNOWN, reason, due, record.history, record.have_clients_connected)
+    skipped = Record(State.UNKNOWN, reason, due, record.history, record.have_clients_connected)
+    return skipped._replace(failing_since=record.failing_since, failed_at=record.failed_at)
+
+
+def note_report(record: Record, state: State, now: float) -> Record:
+    """Return a backup's record after the master's report, from which it goes on if the VIP comes to it."""
+    if state is State.SERVED:
+        return note_skipped(note_served(record, 0.0, now), "", 0.0)
+    if state is State.UNKNOWN:
+        return record
+    if state is State.EXCUSED:
+        record = record._replace(history=History.NEVER_PASSED, have_clients_connected=False)
+    return _continue_failure(record, now - LASTING if state is State.FAILED else now, now)
+
+
+def _continue_failure(record: Record, began: float, now: float) -> Record:
+    is_new = record.state is State.UNKNOWN and began - record.failed_at >= UNSEEN_TIME
+    return record._replace(failing_since=began if is_new else min(record.failing_since, began), failed_at=now)
 
 
 def note_clients(record: Record, clients: Clients, now: float) -> Record:
@@ -98,25 +121,31 @@ def note_stuck_server(record: Record, server: str, now: float) -> Record:
 
     The next round comes late, so that it has enough new clients to look at.
     """
-    since = min(record.failing_since, now)
-    state = State.FAILED if now - since >= LASTING else State.SUSPECT
+    record = _continue_failure(record, now, now)
+    state = State.FAILED if now - record.failing_since >= LASTING else State.SUSPECT
     text = f"no new client of the server {server} completes its handshake, while those of other servers do"
-    return record._replace(state=state, text=text, due=now + LASTING + 1, failing_since=since, stuck_at=now)
+    return record._replace(state=state, text=text, due=now + LASTING + 1, stuck_at=now)
 
 
 def note_failure(record: Record, failure: Failure, began: float, now: float) -> Record:
     """Return the record after failed requests. began: the time at which they were asked for."""
-    is_first = record.failing_since == math.inf
-    record = note_clients(record, failure.facts.clients, now)
-    record = record._replace(failing_since=min(record.failing_since, began))
+    record = _continue_failure(note_clients(record, failure.facts.clients, now), began, now)
+    if failure.facts.is_partial:
+        record = record._replace(served_at=now)
     duration = now - record.failing_since
-    if is_first or duration < LASTING:
+    is_first_in_a_row = record.state in (State.UNKNOWN, State.SERVED)
+    if is_first_in_a_row or duration < LASTING:
         return record._replace(state=State.SUSPECT, text=failure.text, due=now + SUSPECT_INTERVAL)
     facts = failure.facts._replace(history=record.history, clients=_recall_clients(record, now))
-    if excuse := find_excuse(facts):
-        text = f"the probe {excuse.text}"
-        return record._replace(state=State.EXCUSED, text=text, due=now + min(MAX_INTERVAL, duration), excuse=excuse)
-    return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL)
+    if facts.symptom.status and now - record.served_at < LASTING:
+        facts = facts._replace(is_partial=True)
+    excuse = find_excuse(facts)
+    if excuse is None:
+        return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL)
+    can_tell_more = facts.has_connected or facts.may_serve_only_check
+    due = now + min(INTERVAL if can_tell_more else MAX_INTERVAL, duration)
+    record = record._replace(state=State.EXCUSED, text=f"the probe {excuse.text}", due=due)
+    return record._replace(excuse=excuse, is_page_failing=facts.fails_only_guessed_page)
 
 
 def _recall_clients(record: Record, now: float) -> Clients:

@@ -9,11 +9,16 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Checks, History
-from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import NO_MASTER
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    BAD_RESPONSE,
+    HTTP,
+    HTTP_STATUS,
+    NO_MASTER,
+    PAGE,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
 
 from ..measure.messages import MAX_PROBES, Probing
-from ..measure.rate_limits import RateLimits
 from ..measure.record import (
     INTERVAL,
     SUSPECT_INTERVAL,
@@ -22,6 +27,7 @@ from ..measure.record import (
     Record,
     note_clients,
     note_failure,
+    note_report,
     note_served,
     note_skipped,
     note_stuck_server,
@@ -68,7 +74,6 @@ class Rounds:
         """Those of the running round."""
         self._offsets: dict[str, int] = {}
         """The first server to ask, where a pool is too large for one round."""
-        self._rate_limits = RateLimits()
         self._number = 0
         self._began = self._origin = loop.now()
 
@@ -94,13 +99,11 @@ class Rounds:
         self._loop.cancel(self)
 
     def adopt_history(self, name: str, state: State) -> None:
-        """Take another master's result, so that a probe which has passed there counts at once after a failover."""
+        """Take another master's result, so that a move of the VIP forgets neither a pass nor a failure."""
         if name in self._names or name not in self.records:
             return
-        if state is State.SERVED:
-            self.records[name] = Record(history=History.PASSED)
-        elif state is State.EXCUSED:
-            self.records[name] = Record()
+        self.records[name] = note_report(self.records[name], state, self._loop.now())
+        if state is State.EXCUSED:
             self._ports.passes.discard(self._director, self._prober.plan.probes[name])
 
     def on_results(self, number: int, results: dict[str, Result]) -> None:
@@ -114,11 +117,13 @@ class Rounds:
                 self._skip(name, f"{self._director} does not probe it")
                 del self._pools[name]
                 continue
-            self._note_status(name, result)
             if not result.sent:
                 self._pools[name] = self._pools[name]._replace(obstacle=f"{self._director} {result.detail}")
             elif result.served < result.sent:
                 failed[name] = result
+            elif result.symptom.status >= 500:  # a retry must not hide that most requests fail
+                detail = f"{HTTP_STATUS} {result.symptom.status}"
+                failed[name] = result._replace(outcome=BAD_RESPONSE, detail=detail, sent=result.sent + 1)
         self._asked = {}
         self._examine(failed)
 
@@ -163,12 +168,10 @@ class Rounds:
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
         if failed or servers or watched:
-            now = self._loop.now()
-            rate_limited = self._rate_limits.list_limited(now)
-            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, rate_limited, now - self._began)
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, self._loop.now() - self._began)
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
-            self._record(Answers({}, {}, {}, []))
+            self._record(Answers({}, {}, {}))
 
     def _may_be_one_server(self, name: str, result: Result) -> bool:
         """Return whether it matters for an excuse which servers refuse handshakes. Only direct requests show that.
@@ -192,8 +195,6 @@ class Rounds:
 
     def _record(self, answers: Answers) -> None:
         now = self._loop.now()
-        for name, result in answers.direct_results:
-            self._note_status(name, result)
         for name, pool in self._pools.items():
             if failure := answers.failures.get(name):
                 failure = failure._replace(facts=failure.facts._replace(checks=self._read_checks(name)))
@@ -203,19 +204,17 @@ class Rounds:
             elif pool.obstacle:
                 self._skip(name, pool.obstacle)
             else:
-                self.records[name] = note_served(self._find_next_turn())
+                due = now + SUSPECT_INTERVAL if self._is_floating_site(name) else self._find_next_turn()
+                self.records[name] = note_served(self.records[name], due, now)
         for name, clients in answers.clients.items():
             self.records[name] = note_clients(self.records[name], clients, now)
         self._save_passes()
         self._finish()
 
-    def _note_status(self, name: str, result: Result) -> None:
-        """Look for a rate limit. After another HTTP error, only whole requests can find the server that gives it."""
-        if result.symptom.may_be_rate_limit:
-            if self._read_checks(name) is not Checks.FAIL:
-                self._rate_limits.note_sign(name, self._loop.now())
-        elif result.served < result.sent and result.symptom.status:
-            self._rate_limits.forget(name)
+    def _is_floating_site(self, name: str) -> bool:
+        """Return whether a round is a single request for a page, which says little unless it is frequent."""
+        probe = self._prober.plan.probes[name]
+        return probe.key is None and probe.target["request"]["kind"] in (HTTP, PAGE)
 
     def _read_checks(self, name: str) -> Checks:
         return self._ports.read_checks(self._prober.plan.probes[name].pool_name)

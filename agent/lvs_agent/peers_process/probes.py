@@ -117,9 +117,13 @@ class Probes:
             if state is State.FAILED:
                 yield make_finding("not-served", name, f"not served: {text}")
         records = (item for rounds in self._rounds.values() for item in rounds.records.items())
-        for name in {name: None for name, one in records if (one.state, one.excuse) == (State.EXCUSED, PORT_UNKNOWN)}:
-            cause = f"{name} is closed, and no other port is known to serve clients"
-            yield make_finding("client-port-unknown", name, cause)
+        for name, record in {name: one for name, one in records if one.state is State.EXCUSED}.items():
+            if record.excuse is PORT_UNKNOWN:
+                cause = f"{name} is closed, and no other port is known to serve clients"
+                yield make_finding("client-port-unknown", name, cause)
+            elif record.excuse and record.is_page_failing:
+                cause = f"{name}: requests fail, but {record.text}"
+                yield make_finding("probe-inconclusive", name, cause, record.excuse.remedy)
         if self._error:
             yield make_finding("probe-broken", "", f"the VIPs cannot be probed: {self._error}")
 

@@ -36,9 +36,11 @@ _BYPASS = "gets the responses of NAT servers directly, not through the master"
 
 def find_excuse(facts: Facts) -> Excuse | None:
     """Return why failed requests prove no outage, or None if they do."""
+    if facts.clients is Clients.STUCK:
+        return None
     if facts.may_serve_only_check and facts.result != NO_MASTER and not _has_passed(facts):
         return PORT_UNKNOWN
-    if facts.is_port_closed or facts.clients is Clients.STUCK or facts.symptom.kind is FailureKind.EXPIRED:
+    if facts.is_port_closed or facts.symptom.kind is FailureKind.EXPIRED:
         return None
     for rule in _RULES:
         if excuse := rule(facts):
@@ -105,27 +107,34 @@ def _excuse_rate_limit(facts: Facts) -> Excuse | None:
 
     Every error of a page that the user has named counts. For any other page, status 429 is no failure.
     """
-    may_be_limit = facts.symptom.status == 503 and facts.checks is Checks.PASS
-    is_unnamed = facts.request.repeats_check or facts.request.guesses_page
-    if may_be_limit and is_unnamed and facts.is_partial:
+    if facts.symptom.status != 503:
+        return None
+    remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
+    if facts.request.guesses_page and facts.is_partial and facts.checks is not Checks.FAIL:
+        return Excuse(f"has met a rate limit, or the site sheds load ({facts.detail})", remedy)
+    if not facts.request.repeats_check or facts.checks is not Checks.PASS:
+        return None
+    if facts.is_partial:
         return Excuse(f"has met a rate limit ({facts.detail})")
-    if may_be_limit and facts.request.repeats_check:
-        remedy = "try the VIP from a client; if that works, exempt the directors from the limit"
-        return Excuse(f"may have met a rate limit that its health checks use up ({facts.detail})", remedy)
-    return None
+    return Excuse(f"may have met a rate limit that its health checks use up ({facts.detail})", remedy)
 
 
 def _excuse_unknown_page(facts: Facts) -> Excuse | None:
-    """A working HAProxy gives 503 for a site or a path that has no back end.
+    """A working site may be slow at /, or close connections for unknown names, and HAProxy gives 503 without a page.
 
-    A request that has passed refutes it, and so do failing checks.
+    Failing checks refute it, and so does an HTTP error of a page that has been served.
     """
-    if not facts.request.guesses_page or facts.result not in (BAD_RESPONSE, TIMEOUT) or _has_passed(facts):
+    has_lost_page = facts.symptom.status and _has_passed(facts)
+    if not facts.fails_only_guessed_page or facts.checks is Checks.FAIL or has_lost_page:
         return None
-    is_rejected = facts.has_connected and (facts.symptom.status or facts.request.guesses_host)
-    if is_rejected and facts.checks is not Checks.FAIL:
-        remedy = "name what clients use as `virtualhost`, `probe` or a track's `client_port`, or admit the directors"
-        return Excuse(f"has never been served, and its request may not be a client's ({facts.detail})", remedy)
+    remedy = "try the VIP from a client; if that works, name what clients use as `virtualhost` or `probe`"
+    return Excuse(f"asks for /, which clients may not do ({facts.detail})", remedy)
+
+
+def _excuse_closed_resolver(facts: Facts) -> Excuse | None:
+    """A query that has passed refutes it."""
+    if facts.request.is_dns and facts.result == BAD_RESPONSE and not _has_passed(facts):
+        return Excuse(f"has never been served ({facts.detail})", _ADMIT)
     return None
 
 
@@ -172,6 +181,7 @@ _RULES = (
     _excuse_connecting_clients,
     _excuse_servers,
     _excuse_unknown_page,
+    _excuse_closed_resolver,
     _excuse_unknown_site,
     _excuse_rate_limit,
     _excuse_unseen_filter,

@@ -43,7 +43,7 @@ class _RequestOptions(TypedDict, total=False):
     may_be_slow: bool
     """Servers that are too slow for their checks still get clients."""
     is_guess: bool
-    """It is for a front page that no check requests. The checks may use up a rate limit that it meets."""
+    """It is for a front page that no check requests."""
 
 
 class Request(_RequestOptions):
@@ -114,16 +114,16 @@ class Symptom(NamedTuple):
         return self.kind not in NO_CONNECTION
 
     @property
-    def may_be_rate_limit(self) -> bool:
-        """Whether the status is one with which servers turn away a sender that asks too often."""
+    def asks_to_wait(self) -> bool:
+        """Whether the status is one after which HTTP expects a client to pause before it tries again."""
         return self.status in (429, 503)
 
 
 class _MeasurementOptions(TypedDict, total=False):
     server: str
     """The address of the server that the result is about, if a master has asked each server directly."""
-    rate_limit: int
-    """The HTTP status of the round before, if that may have met a rate limit."""
+    earlier_status: int
+    """The HTTP status with which the round before has failed."""
     kind: str
     status: int
     """These two are the fields of Symptom, where they have a value."""

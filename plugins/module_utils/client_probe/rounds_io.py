@@ -11,14 +11,17 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple, Protocol
 
+from ..failure_kind import FailureKind
 from .dialogue import Dialogue
 from .position import PositionError
 from .records import (
     BAD_RESPONSE,
     NO_MASTER,
     NOT_MEASURED,
+    REFUSED,
     SERVED,
     TIMEOUT,
+    make_request,
     read_symptom,
     skip,
     summarize,
@@ -31,7 +34,7 @@ FIRST_TIMEOUT, TIMEOUT_OF_RETRY, MAX_TIMEOUT = 1.0, 4.0, 15.0
 """Seconds for one request. A retry waits as long as the service's check, within these bounds."""
 RETRANSMIT_INTERVAL, POLL_INTERVAL = 0.5, 0.02
 RETRY_SPACING, LIMITED_SPACING = 0.15, 1.1
-"""Seconds between the requests of a retry if only some were served, and if the others got a rate limit's status."""
+"""Seconds between the requests of a retry if only some were served, and if the others were asked to wait."""
 SWEEP = 10
 """The further requests, at RETRY_SPACING, if a whole slow retry got status 503. The sender's own health checks may use
 up nginx's limit for a part of each second, which slow requests can meet every time. These cover a whole second, and
@@ -124,12 +127,32 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
-            if read_symptom(measurements[index]).may_be_rate_limit:
-                measurement["rate_limit"] = measurements[index]["status"]
+            if "status" in measurements[index]:
+                measurement["earlier_status"] = measurements[index]["status"]
             measurements[index] = measurement
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
                 failed.append(index)
+    return _test_silent_paths(targets, measurements, open_transport)
+
+
+def _test_silent_paths(
+    targets: Sequence[Target], measurements: list[Measurement], open_transport: OpenTransport
+) -> list[Measurement]:
+    """Tell a slow page that nobody has named from a path that passes only the SYN, by a handshake with its FIN."""
+    silent = [
+        index
+        for index, measurement in enumerate(measurements)
+        if targets[index]["request"].get("is_guess") and read_symptom(measurement).kind is FailureKind.SILENT
+    ]
+    if not silent:
+        return measurements
+    handshakes = [
+        _Series({**targets[index], "request": make_request()}, TIMEOUT_OF_RETRY, TIMEOUT_OF_RETRY) for index in silent
+    ]
+    for index, handshake in zip(silent, _run_round(handshakes, open_transport, TIMEOUT_OF_RETRY)):
+        if handshake["result"] == TIMEOUT:
+            measurements[index].update({"result": REFUSED, "detail": "nothing is acknowledged after the handshake"})
     return measurements
 
 
@@ -160,7 +183,8 @@ def _plan_retry(target: Target, failed: Measurement) -> _Series:
     series = _Series(target, timeout, timeout, has_failed_to_connect=not symptom.has_connected)
     if target["request"].get("may_be_slow"):
         series.response_timeout = MAX_TIMEOUT
-    if symptom.may_be_rate_limit and (failed["served"] or target["request"].get("is_guess")):
+    if symptom.asks_to_wait and (failed["served"] or target["request"].get("is_guess")):
+        series.target = {**target, "parallel": 1}  # the limit may be one of connections
         series.spacing, series.may_sweep = LIMITED_SPACING, True
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:

@@ -66,26 +66,17 @@ def measure(paths: Sequence[DataPath], links: dict[str, Link], vips: Collection[
 
 
 def find_failing(paths: Sequence[DataPath], links: dict[str, Link], vips: Collection[str]) -> list[Measurement]:
-    """Ask the servers, and return what `select_failing` finds."""
-    return select_failing(measure_groups(paths, links, vips))
-
-
-def measure_groups(paths: Sequence[DataPath], links: dict[str, Link], vips: Collection[str]) -> list[list[Measurement]]:
-    """Return the measurements of each group of like servers."""
-    groups = _group_paths(paths, links)
-    measurements = iter(measure([path for group in groups for path in group], links, vips))
-    return [[next(measurements) for _path in group] for group in groups]
-
-
-def select_failing(groups: Sequence[Sequence[Measurement]]) -> list[Measurement]:
-    """Return a measurement for each group in which some servers respond, and others do not.
+    """Ask the servers, and return a measurement for each group in which some respond, and others do not.
 
     If none responds, the cause may be the master's position. Requests through the master find such an outage.
     """
+    groups = _group_paths(paths, links)
+    measurements = iter(measure([path for group in groups for path in group], links, vips))
     failing: list[Measurement] = []
     for group in groups:
-        served = sum(measurement["result"] == SERVED for measurement in group)
-        failed = [measurement for measurement in group if measurement["result"] not in (SERVED, NOT_MEASURED)]
+        own = [next(measurements) for _path in group]
+        served = sum(measurement["result"] == SERVED for measurement in own)
+        failed = [measurement for measurement in own if measurement["result"] not in (SERVED, NOT_MEASURED)]
         if served and failed:
             failing.append({**failed[0], "sent": served + len(failed), "served": served})
     return failing

@@ -42,8 +42,8 @@ CODES = (
     Code(
         "probe-inconclusive",
         WARNING,
-        Source.PLAY | Source.DOCTOR,
-        "Requests to a service failed, but they could fail on a healthy site too. `doctor` gives only a note.",
+        Source.PLAY | Source.DOCTOR | Source.AGENT,
+        "Requests to a service failed, but they could fail on a healthy site too.",
         "try the VIP from a client",
     ),
     Code(

@@ -5,6 +5,9 @@
 from __future__ import annotations
 
 import signal
+import socket
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import peer_link, render
@@ -12,6 +15,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory impo
 from dated_certificates import DAY, SITE, Authority
 from netns import becomes
 from vrrp_segment import segment
+
+from lvs_agent.measure.arrivals_io import list_arrivals
 
 pytestmark = pytest.mark.netns(limit=400)
 
@@ -120,7 +125,9 @@ def hosts(tmp_path_factory):
 def test_awkward_sites_raise_nothing_and_move_nothing(hosts):
     expected = {**dict.fromkeys(VIPS, "served"), "only named sites": "cannot-tell"}
     becomes(lambda: read_probes(hosts.d1), expected, 45)
-    assert list_problems(hosts.d1, "critical", "warning") == list_problems(hosts.d2, "critical", "warning") == []
+    assert list_problems(hosts.d1, "critical") == list_problems(hosts.d2, "critical", "warning") == []
+    (warning,) = list_problems(hosts.d1, "warning")
+    assert f"{VIPS['only named sites']}:8004: requests fail, but the probe asks for /" in warning
     assert list_sites(hosts.d1) == set(VIPS)
     doctor = hosts.d2.run(*hosts.d2.agent("doctor", str(hosts.d2.conf)), check=False)
     assert "requests served" in doctor
@@ -149,3 +156,19 @@ def test_the_vip_leaves_an_expired_certificate(hosts):
     master.nginx.send_signal(signal.SIGHUP)
     becomes(lambda: "nginx" in list_sites(backup), True, 40)
     assert any("expired" in text for text in list_problems(master, "critical", "warning"))
+
+
+def test_clients_that_are_refused_are_seen_at_their_port(hosts):
+    vip = VIPS["redirect"]
+
+    def watch():
+        with hosts.d1:
+            return list_arrivals(vip)
+
+    with ThreadPoolExecutor(1) as threads:
+        arrivals = threads.submit(watch)
+        while not arrivals.done():
+            with hosts.client, socket.socket() as client:
+                client.connect_ex((vip, 81))
+            time.sleep(0.1)
+    assert {flow.destination_port for flow in arrivals.result()} == {81}

@@ -36,6 +36,7 @@ from lvs_agent.ipc import channel, child_loop
 from lvs_agent.ipvs import netlink_io as ipvs_io
 from lvs_agent.ipvs import sync_interface_io
 from lvs_agent.link import netlink_io
+from lvs_agent.measure import arrivals_io
 from lvs_agent.notify import scripts
 from lvs_agent.parent import child, stop_signals_io
 from lvs_agent.peers import takeover_filter_io
@@ -315,6 +316,7 @@ def _list_models():
         (rounds_io.measure, requests.measure),
         (host_io.read_links, requests.read_links),
         (host_io.read_firewall, list),
+        (arrivals_io.list_arrivals, lambda _vip: running.process.director.arrivals),
         (host_io.read_listeners, lambda _protocol: running.process.director.listeners),
         (nodes_io.Nodes, servers.Nodes),
         (helper_io.Lookups, servers.Lookups),

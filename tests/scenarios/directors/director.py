@@ -74,6 +74,8 @@ class Director:
         """How long it reads its connections for another director, and when it began to."""
         self.listeners = []
         """(address, port) of the TCP sockets of other programs."""
+        self.arrivals = set()
+        """The flows of clients that come to its VIP."""
         self.confined = set()
         """The units that have a drop-in for `run`."""
         self.host_files = {}

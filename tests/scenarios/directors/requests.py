@@ -32,7 +32,7 @@ def _send(sender, target):
     master = cluster.find_receiver(address)
     if master is None or not cluster.can_send(sender, master, find_interface(address)):
         return Outcome(records.NO_MASTER, "no host has the VIP")
-    if target["request"]["kind"] == records.HTTP and master.listens() and master.page_status >= 500:
+    if target["request"]["kind"] in (records.HTTP, records.PAGE) and master.listens() and master.page_status >= 500:
         return Outcome(records.BAD_RESPONSE, f"HTTP status {master.page_status}", status=master.page_status)
     if not target["port"] or master.listens():
         return _SERVED

@@ -77,7 +77,8 @@ def test_a_request_that_cannot_be_sent_is_refused(lines, message):
 
 
 ERROR = {**measurement(0), "result": "bad-response", "kind": "bad-response", "detail": "HTTP status 503", "status": 503}
-EXPIRED = {**ERROR, "detail": "the certificate expired", "status": 0}
+SLOW = {**measurement(0), "kind": "silent"}
+EXPIRED = {**ERROR, "detail": "the certificate expired", "kind": "expired", "status": 0}
 
 
 @pytest.mark.parametrize(
@@ -89,6 +90,13 @@ EXPIRED = {**ERROR, "detail": "the certificate expired", "status": 0}
         ("client_port 80", measurement(0), False, FAILS, ["probe-failed"]),
         ("client_port 80", ERROR, False, UNKNOWN, ["probe-inconclusive"]),
         ("client_port 80", ERROR, True, FAILS, ["probe-failed"]),
+        ("client_port 80", SLOW, True, UNKNOWN, ["probe-inconclusive"]),
+        ("client_port 80", {**SLOW, "result": "refused"}, True, FAILS, ["probe-failed"]),
+        ("client_port 80, virtualhost a.example", {**ERROR, "status": 0}, True, UNKNOWN, ["probe-inconclusive"]),
+        ("client_port 80", {**ERROR, "served": 1}, True, UNKNOWN, ["probe-inconclusive"]),
+        ("client_port 80, probe {, }", {**ERROR, "served": 1}, True, FAILS, ["probe-failed"]),
+        ("client_port 80, probe {, }", {**ERROR, "served": 1, "status": 429}, True, FAILS, ["probe-failed"]),
+        ("client_port 80, probe {, }", SLOW, False, FAILS, ["probe-failed"]),
         ("client_port 80, probe {, }", ERROR, False, FAILS, ["probe-failed"]),
         ("client_port 80, virtualhost a.example", EXPIRED, False, FAILS, ["probe-failed"]),
     ],
@@ -128,5 +136,5 @@ def test_a_resolver_that_refuses_the_query_does_not_serve(status, result):
 def test_a_resolver_may_always_have_admitted_only_clients(history):
     (block,) = conf.read(RESOLVER, "keepalived.conf").document.vrrp_track_checks
     request = describe_floating_request(describe_client_port(block)["check"])
-    facts = Facts("bad-response", read_symptom(EXPIRED), request=request, history=history)
+    facts = Facts("bad-response", read_symptom({**ERROR, "status": 0}), request=request, history=history)
     assert (find_excuse(facts) is None) == (history is History.PASSED)

@@ -9,12 +9,16 @@ import itertools
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
 
+from lvs_agent.measure.host_io import make_result
+
 from .test_measured import plan
 from .test_planned_requests import with_check
 
 
 class Server:
     """A transport and a clock. respond: gives the status for a path, or None for silence."""
+
+    acknowledges = True
 
     def __init__(self, respond):
         self.respond, self.now, self.paths = respond, 0.0, []
@@ -31,6 +35,11 @@ class Server:
         return "192.0.2.2/24"
 
     def start(self, _target, dialogue):
+        if dialogue.closes_at_once:
+            dialogue.on_connected()
+            if self.acknowledges:
+                dialogue.on_closed()
+            return
         self.paths.append(dialogue.on_connected().split()[1].decode())
         if status := self.respond(self.paths[-1]):
             dialogue.on_data(b"HTTP/1.1 %d X\r\n\r\n" % status)
@@ -60,6 +69,19 @@ def test_the_front_page_is_requested_in_place_of_a_health_page(monkeypatch, heal
     server = Server(lambda path: front if path == "/" else health)
     assert measure(monkeypatch, server, extra)["result"] == result
     assert set(server.paths) == {"/"}
+
+
+def test_a_path_that_passes_only_the_syn_is_no_slow_page(monkeypatch):
+    server = Server(lambda _path: None)
+    server.acknowledges = False
+    assert measure(monkeypatch, server, "")["result"] == "refused"
+
+
+@pytest.mark.parametrize("status", [500, 503])
+def test_an_error_is_passed_on_although_its_retry_is_served(monkeypatch, status):
+    statuses = iter([status, 200])
+    result = make_result(measure(monkeypatch, Server(lambda _path: next(statuses)), "", count=1))
+    assert (result.outcome, result.symptom.status) == ("served", status)
 
 
 def test_a_limit_that_a_check_has_just_used_up_lets_a_repeated_request_pass(monkeypatch):

@@ -404,3 +404,10 @@ def test_a_server_that_stalls_does_not_end_an_alarm(pair):
     pair.after(60)
     pair.servers[0] = replace(pair.servers[0], upper=1)
     assert pair.stays(ALARM, 60)
+
+
+def test_the_page_that_a_service_names_is_requested_between_plays():
+    page = "@lvs_agent probe {;@lvs_agent path /cart;@lvs_agent }"
+    text = f"virtual_server {VIP} 80 {{;protocol TCP;{page};real_server {R1} 80 {{;}};}}"
+    request = plan_probes(conf.read(text.replace(";", "\n"), "k.conf").document).probes[WEB].target["request"]
+    assert bytes.fromhex(request["payload"]).startswith(b"GET /cart ")
