@@ -10,3 +10,7 @@ bugfixes:
     and the other defaults of a floating IP away, and another VIP's ``track``, ``directors`` or weight no longer changes its timers or its
     failback. A VIP without a service is thus a floating IP in any cluster, and neither it nor the VIPs that move with it fail back. To keep
     the failback, write ``preempt: true`` beside ``vip``.
+minor_changes:
+  - >-
+    The playbook ``check`` and the first play of a cluster say in plain sentences what it will do by itself, and which keyword changes each
+    rule. ``docs/defaults.md`` has the same for all defaults.

@@ -41,6 +41,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     source_lines,
     yaml_numbers_io,
 )
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.behaviour import screen
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import survey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction, describe_template_error
 
@@ -127,7 +128,7 @@ class ActionModule(ScopedAction):
         if checked.get("failed") or checked["left_out"]:
             errors = [checked["msg"]] if checked.get("failed") else checked["left_out"].values()
             return {"failed": True, "msg": "\n".join([*errors, *unread, *assumptions, *made_up])}
-        lines = offline.summarize(checked["expected"])
+        lines = offline.summarize(checked["expected"], checked["behaviour"])
         lines += [*offline.note_assumed_networks(known, assumed), *made_up]
         changed = False
         if dest:
@@ -187,6 +188,7 @@ class ActionModule(ScopedAction):
             "real_servers": memberships,
             "unchecked_sites": [host for host, one in total.documents.items() if upgrade_steps.has_unchecked_site(one)],
             "expected": _describe_clusters(known, total, directors),
+            "behaviour": screen.describe_clusters(known, total),
             "refused": {name: "\n".join(errors) for name, errors in refused.items()},
             "left_out": skipped,
             "warned": check.fold_warnings(total),

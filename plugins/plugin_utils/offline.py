@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
 
 
-def summarize(clusters: Mapping[str, Description]) -> list[str]:
-    """Return a line for each cluster, virtual router and service."""
+def summarize(clusters: Mapping[str, Description], behaviour: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return a line for each cluster, virtual router and service, and what each cluster does by itself."""
     lines = []
     for name, cluster in clusters.items():
         lines.append(f"the cluster {name} is valid; directors: {', '.join(cluster['directors'])}")
@@ -37,7 +37,7 @@ def summarize(clusters: Mapping[str, Description]) -> list[str]:
                 addresses = ", ".join(item["address"] for item in router["addresses"])
                 parts.append(f"{router['name']}: {addresses} on {router['interface']}")
             parts += [f"{service['name']}: servers: {len(service['servers'])}" for service in expected["services"]]
-        lines += dict.fromkeys(parts)
+        lines += [*dict.fromkeys(parts), *behaviour.get(name, ())]
     return lines
 
 

@@ -136,6 +136,7 @@ def installed(tmp_path_factory):
     assert site.play("site") == 0
     assert site.list_vips() == [["80"], ["80", "90"], ["90"]]
     assert not re.findall(r"(?im)^(?:TASK|PLAY) .*(?:remov|roll.*back|revert|reject).*", site.output)
+    assert site.output.index("What the cluster does by itself") < site.output.index("Summary of the change:")
     assert site.output.index("Summary of the change:") < site.output.rindex("verdict on")
     return {host: site.read(host) for host in ADDRESSES}
 
@@ -149,6 +150,7 @@ def site(installed, tmp_path):
 
 def test_an_unchanged_play_is_short(site):
     assert site.play("site") == 0
+    assert "What the cluster does by itself" not in site.output
     assert {module for _host, module, _state in site.calls} == {"cluster_health_info", "director_drift_info"}
     assert len(site.calls) == 7 + 4
     assert "verdict on a1 a2 b1 b2 r1 r2 r3" in site.output

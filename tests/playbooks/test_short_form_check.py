@@ -30,6 +30,7 @@ def test_the_written_long_form_gives_the_same_files(tmp_path, oldest):
     output = run(tmp_path / "short", *CHECK, oldest=oldest)
     assert "WARNING" not in output
     assert "interfaces and prefix lengths are assumed" in output
+    assert "GET / every 2 s" in output
     files = read_review(tmp_path / "short")
     assert "hunter22" not in str(files)
     del files["review/d2/long-form.yml"]

@@ -64,14 +64,14 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         "own_device": bool(instance.use_vmac or instance.use_ipvlan),
         "trackers": list(dict.fromkeys(_list_trackers(document, instance))),
     }
-    blocks = [block for block in track_check.list_checks_of(document, instance) if not _is_ambiguous(document, block)]
+    blocks = [block for block in track_check.list_checks_of(document, instance) if not is_ambiguous(document, block)]
     client_ports = map(client_checks.describe_client_port, blocks)
     if ports := [port for port in client_ports if port is not None]:
         router["client_ports"] = ports
     return router
 
 
-def _is_ambiguous(document: model.Document, block: model.VrrpTrackCheck) -> bool:
+def is_ambiguous(document: model.Document, block: model.VrrpTrackCheck) -> bool:
     """Whether a guessed port has several floating IPs of one family. Some may be meant for other applications."""
     if not block.client_port_guessed or (block.probe and block.probe.port):
         return False

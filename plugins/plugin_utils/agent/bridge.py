@@ -46,8 +46,11 @@ from lvs_agent.config.comparison import note_obstacles
 from lvs_agent.config.load import unsupported
 from lvs_agent.convert import conversion, names
 from lvs_agent.dns_pool.records import LOOKUP_TIMEOUT
+from lvs_agent.finishing import departure
 from lvs_agent.ipvs import restore
 from lvs_agent.ipvs.diff import Verb
+from lvs_agent.measure import record as probe_times
+from lvs_agent.peers import reach
 from lvs_agent.plan import (
     changed_checks,
     checks,
@@ -55,8 +58,12 @@ from lvs_agent.plan import (
     dns_pools,
     probe_targets,
     table_diff,
+    track_checks,
+    tracking,
     vrrp_limits,  # or `unsupported` would import it anew in every worker
 )
+from lvs_agent.tracker_process import hold
+from lvs_agent.vrrp.track import in_group
 
 __all__ = [
     "LOOKUP_TIMEOUT",
@@ -65,14 +72,21 @@ __all__ = [
     "changed_checks",
     "checks",
     "conversion",
+    "departure",
     "devices",
     "dns_pools",
+    "hold",
+    "in_group",
     "names",
     "note_obstacles",
     "probe_targets",
+    "probe_times",
+    "reach",
     "restore",
     "run_checks_once",
     "table_diff",
+    "track_checks",
+    "tracking",
     "unsupported",
     "vrrp_limits",
 ]

@@ -106,7 +106,7 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     if stage is Stage.REPORT:
         return {
             "failure": report.format_failure(change),
-            "notes": summary.summarize(change) + report.list_notes(change),
+            "notes": report.list_behaviour(change) + summary.summarize(change) + report.list_notes(change),
             "hosts": [],
         }
     if stage is Stage.VERDICT:
@@ -114,7 +114,7 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
         others = [host for host in (*servers, *change.probe_hosts) if host not in change.directors]
         return {
             "failure": report.format_failure(change),
-            "notes": summary.summarize(change) + report.list_notes(change),
+            "notes": report.list_behaviour(change) + summary.summarize(change) + report.list_notes(change),
             "advice": report.list_advice(change),
             "hosts": list(dict.fromkeys([*examination.list_judged_directors(change), *others])),
             "has_changed": examination.has_changed(change),

@@ -279,6 +279,7 @@ class Cluster:
     is_protected: lvs_protect_services.
     accepted: lvs_accept_regressions.
     named_revision: rollback_revision.
+    behaviour: the lines that say what the cluster configuration makes it do by itself.
     """
 
     directors: Mapping[str, Director]
@@ -293,6 +294,7 @@ class Cluster:
     is_protected: bool = False
     named_revision: str = ""
     accepted: tuple[str, ...] = ()
+    behaviour: tuple[str, ...] = ()
 
     @property
     def is_selected(self) -> bool:

@@ -99,6 +99,23 @@ def format_failure(change: Change) -> str:
     return "\n".join([*lines, *change.errors])
 
 
+def list_behaviour(change: Change) -> list[str]:
+    """Return what each cluster does by itself, if this play has set it up for the first time, or would do so."""
+    failed = list_failed_clusters(change)
+    lines = []
+    for name, cluster in change.clusters.items():
+        if cluster.behaviour and name not in failed and _is_first_play(cluster):
+            lines += [_label(change, name) + cluster.behaviour[0], *cluster.behaviour[1:]]
+    return lines
+
+
+def _is_first_play(cluster: Cluster) -> bool:
+    directors = cluster.directors.values()
+    entries = [entry for director in directors if director.initial for entry in director.initial.history]
+    has_revisions = any(entry.runs for entry in entries)
+    return not has_revisions and any(director.has_finished and not director.leaves for director in directors)
+
+
 def list_notes(change: Change) -> list[str]:
     """Return what the play has taken away, and what it has left undone without failing."""
     notes = waiting.list_notes(change)

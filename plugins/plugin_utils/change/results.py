@@ -245,6 +245,7 @@ class Run:
             senders=self._list_senders(hosts),
             pooled=self._list_pooled(name, hosts),
             named_revision=str(self._begun.get("revision", "")),
+            behaviour=tuple(self._check.get("behaviour", {}).get(name, ())),
         )
         return self._add_protection(cluster)
 

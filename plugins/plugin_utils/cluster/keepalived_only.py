@@ -35,12 +35,18 @@ def find_replacements(text: str, file: str, config_id: str) -> Replacements:
         return Replacements()
     common_text = _AGENT_LINE.sub(f"@{_OTHER_NAME}", text)
     common = conf.read(common_text, file, config_id=config_id).document
-    whole = conf.read(_KEEPALIVED_LINE.sub(f"@^{_OTHER_NAME}", common_text), file, config_id=config_id).document
+    whole = read_as_keepalived(text, file, config_id)
     return Replacements(
         frozenset(name for name, _script in _list_scripts(whole) - _list_scripts(common)),
         frozenset(_count_checks(whole) - _count_checks(common)),
         frozenset(_list_notifying(whole) - _list_notifying(common)),
     )
+
+
+def read_as_keepalived(text: str, file: str, config_id: str) -> model.Document:
+    """Return what keepalived finds in a file: its own lines, and none of the agent's."""
+    own_text = _KEEPALIVED_LINE.sub(f"@^{_OTHER_NAME}", _AGENT_LINE.sub(f"@{_OTHER_NAME}", text))
+    return conf.read(own_text, file, config_id=config_id).document
 
 
 def identify_server(service: model.VirtualServer, real: model.RealServer) -> str:

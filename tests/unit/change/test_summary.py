@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.report import list_behaviour
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.summary import summarize
-from test_stages import BARE, NEW, Play
+from test_stages import BARE, NEW, OLD, Play
 
 
 def check(play, **fields):
@@ -29,6 +31,17 @@ def test_an_ordinary_play_says_what_it_has_changed_on_each_host():
         "  server r1: weight 1 -> 5",
         "r1, r2: no change",
     ]
+
+
+@pytest.mark.parametrize(
+    ("standing", "rejection", "is_shown"),
+    [(BARE, "", True), (replace(OLD, history=()), "", True), (OLD, "", False), (BARE, "bad", False)],
+)
+def test_only_the_first_play_that_succeeds_says_what_the_cluster_does(standing, rejection, is_shown):
+    play = Play(standing, behaviour=("heading", "sentence"))
+    play.finish_turns()
+    play.record("d1", Stage.TURN, NEW, rejection=rejection)
+    assert list_behaviour(play.change) == (["heading", "sentence"] if is_shown else [])
 
 
 def test_an_unchanged_play_says_so():
