@@ -133,7 +133,7 @@ def main() -> None:
     for bits in (connection_table.DEFAULT_BITS, connection_table.compute_bits(connection_table_io.read_facts().memory)):
         hosts.load_module(bits)
         for present, entries in zip((0, *options.entries), options.entries):
-            add_idle_connections(hosts.client, hosts.director, range(present, entries))
+            add_idle_connections(hosts.director, range(present, entries))
             timings, place = hosts.measure(options.requests, options.rounds).values(), (f"{2**bits:,}", f"{entries:,}")
             rates.append((*place, *(f"{len(each) / sum(each):,.0f}" for each in timings)))
             centiles = [statistics.quantiles(each, n=100) for each in timings]

@@ -61,7 +61,7 @@ def measure_return(lab: Lab, size: int, rate: int) -> Return:
     with contextlib.redirect_stdout(io.StringIO()), lab.pair("DR", "agent") as (_d1, d2):
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
-        add_idle_connections(lab.client, d2, range(size))
+        add_idle_connections(d2, range(size))
         listing = time_listing(d2)
         lab.client.batch("neigh flush dev eth0")
         load, used, begin = Load(lab.client, VIP, rate, 8080), processor_time(d2), time.monotonic()

@@ -11,6 +11,7 @@ import contextlib
 import socket
 import struct
 from ipaddress import ip_address
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 from ..network import SYNC_GROUP
@@ -56,7 +57,7 @@ class SyncTap:
         with contextlib.suppress(OSError):  # none waits, or the interface is down
             for _packet in range(most):
                 datagrams.append(self._socket.recv(_MAX_PACKET)[self._payload :])
-        return datagrams
+        return [datagram for datagram, _repeats in groupby(datagrams)]  # one for each of several partners
 
     def count_drops(self) -> int:
         """The datagrams that have found the socket full since the last call."""

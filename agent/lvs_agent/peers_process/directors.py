@@ -32,6 +32,7 @@ from .planned_standby import PlannedStandby
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
 from .streams import Streams
+from .sync_unicast import SyncUnicast
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Ledger
@@ -65,11 +66,12 @@ class Host:
     rules: Callable[[], Rules]
     worker: Worker
     """Sets and removes those rules."""
+    unicast: SyncUnicast
 
     @classmethod
     def open(cls, loop: Loop) -> Host:
         """Those of this host."""
-        return cls(Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop), Rules, Worker(loop))
+        return cls(Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop), Rules, Worker(loop), SyncUnicast(loop))
 
 
 class Directors:
@@ -146,6 +148,7 @@ class Directors:
         cluster.here = replace(cluster.here, services=plan.services, settled=cluster.here.settled or not plan.checked)
         cluster.peers = {address: cluster.peers.get(address, Peer()) for address, _port in plan.peers}
         self.host.exchange.namespace = plan.namespace
+        self.host.unicast.configure(plan.sync_path)
         streams.configure(plan)
         self.host.nodes.configure(plan.nodes)
         self.comparison.configure(plan.compared, len(cluster.peers))
@@ -174,6 +177,7 @@ class Directors:
         self.handover.close()
         self.host.nodes.close()
         self.host.exchange.close()
+        self.host.unicast.close()
         self.host.kernel.close()
         self.host.worker.close()
 
@@ -302,7 +306,12 @@ class Directors:
         self._check_return()
         self._check_partition(now)
         self._log_silences()
+        self._pass_on_macs()
         self.loop.wake("turn", now + self._choose_interval(), self._turn)
+
+    def _pass_on_macs(self) -> None:
+        answering = self._latest.keys() & self._find_answering()
+        self.host.unicast.on_partners({name: self._latest[name].sync_mac for name in answering})
 
     def _needs_copies(self) -> bool:
         """Only a backup takes copies (copies.py). On a director that serves, they would overwrite newer states.
@@ -447,6 +456,7 @@ class Directors:
             self.sharing.vrids,
             self.comparison.report,
             about=self.about,
+            sync_mac=self.host.unicast.own_mac,
         )
         body, masters_body = wire.encode(report), wire.encode(wire.Masters(frozenset(masters)))
         for name, stream in streams.items():
@@ -537,6 +547,7 @@ class Directors:
         if len({report.state.revision, self.cluster.here.revision} - {""}) > 1:
             self.revision_differs[name] = since
         self._silent.discard(name)
+        self._pass_on_macs()  # before it asks for the connections so far
         if not returning.is_alive(before, now):
             log.info("%s answers", name)
             self.both_master.pop(name, None)

@@ -14,7 +14,7 @@ import functools
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Callable, NamedTuple, Union
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Union
 
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
@@ -66,6 +66,8 @@ class Report:
     ability: Ability | None = None
     grants: Mapping[str, Terms] = field(default_factory=dict)
     about: About = field(default_factory=About)
+    sync_mac: str = ""
+    """The MAC address of its sync daemon's interface, or ''."""
 
 
 @dataclass(frozen=True)
@@ -301,6 +303,7 @@ _SCHEMA = vol.Schema(
         "vrids": {str: _integer(0, 255)},
         "ability": _ABILITY,
         "about": {"host": str, "trouble": str, "page_address": vol.Match(r"[0-9a-fA-F.:]*\Z"), "page_port": _PORT},
+        "sync_mac": vol.Match(r"([0-9a-f]{2}(:[0-9a-f]{2}){5})?\Z"),
         "prove": _TRIAL,
         "proof": _TRIAL,
         "masters": [str],
@@ -346,12 +349,7 @@ def decode(body: bytes) -> Message | None:
         raise ValueError(str(error)) from error
     message: Message | None = None
     if "said" in fields:
-        shares = {address: ShareState(**share) for address, share in fields.get("shares", {}).items()}
-        name, process = fields.get("name", ""), fields.get("process", "")
-        state, sequence, about = PeerState(**fields["said"]), fields.get("sequence", 0), fields.get("about", {})
-        grants = _decode_grants(fields.get("ability", {}).pop("grants", ""))
-        ability = _decode_ability(**fields["ability"]) if "ability" in fields else None
-        message = Report(state, name, shares, process, sequence, fields.get("vrids"), ability, grants, About(**about))
+        message = _decode_report(fields)
     elif "prove" in fields or "proof" in fields:
         kind, trial = (AskProof, fields["prove"]) if "prove" in fields else (Proof, fields["proof"])
         message = kind(trial["unit"], trial["number"], frozenset(trial["services"]))
@@ -396,6 +394,22 @@ def _split_text(text: str, length: int) -> list[str]:
 
 def _split_entries(text: str, length: int = 1) -> dict[str, str]:
     return {entry[:ID_LENGTH]: entry[ID_LENGTH:] for entry in _split_text(text, ID_LENGTH + length)}
+
+
+def _decode_report(fields: dict[str, Any]) -> Report:
+    grants = _decode_grants(fields.get("ability", {}).pop("grants", ""))
+    return Report(
+        PeerState(**fields["said"]),
+        fields.get("name", ""),
+        {address: ShareState(**share) for address, share in fields.get("shares", {}).items()},
+        fields.get("process", ""),
+        fields.get("sequence", 0),
+        fields.get("vrids"),
+        _decode_ability(**fields["ability"]) if "ability" in fields else None,
+        grants,
+        About(**fields.get("about", {})),
+        fields.get("sync_mac", ""),
+    )
 
 
 def _decode_grants(text: str) -> dict[str, Terms]:
@@ -456,6 +470,7 @@ def encode(message: Message) -> bytes:
         }
         fields = {"said": vars(message.state), "name": message.name, "shares": shares}
         fields = {**fields, "process": message.process, "sequence": message.sequence, "about": message.about._asdict()}
+        fields.update({"sync_mac": message.sync_mac} if message.sync_mac else {})
         if message.vrids is not None:
             fields = {**fields, "vrids": message.vrids}
         if message.ability is not None:

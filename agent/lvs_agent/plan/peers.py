@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from ..ipvs.sync_partners import SyncPath
 from ..ipvs.table import Forward
-from ..network import PEER_PORT
+from ..network import PEER_PORT, SYNC_GROUP, SYNC_PORT
 from ..peers.takeover_filter import TakeoverFilter
+from ..system.nftables import PLAIN_INTERFACE
 from . import checks as plan_checks
 from .monitoring import http_settings
 from .units import Units, identify_router, plan_units
@@ -68,6 +70,8 @@ class Plan:
     """Those of `routers` whose adverts may take the link."""
     page: tuple[str, int] = ("", 0)
     """As HttpSettings.find_page."""
+    sync_path: SyncPath | None = None
+    """None if the sync daemon's packets stay multicast."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -121,7 +125,19 @@ def plan(document: model.Document) -> Plan:
         is_unicast=any(one.unicast_peer for one in document.vrrp_instances),
         relayed=_plan_relayed(document, has_nat=bool(quiet.servers)),
         page=http_settings(document).find_page(),
+        sync_path=_plan_sync_path(document, tuple(address for address, _port in peers)) if key else None,
     )
+
+
+def _plan_sync_path(document: model.Document, partners: tuple[str, ...]) -> SyncPath | None:
+    """With a TTL above 1, the user means the packets to pass multicast routers."""
+    daemon = effective.sync_daemon(document)
+    if daemon is None or not document.virtual_servers or not partners:
+        return None
+    if (daemon.ttl or 1) > 1 or not PLAIN_INTERFACE.match(daemon.interface):
+        return None
+    group, port = daemon.group or SYNC_GROUP, daemon.port or SYNC_PORT
+    return SyncPath(daemon.interface, group, port, document.net_namespace_ipvs, partners)
 
 
 def _plan_relayed(document: model.Document, *, has_nat: bool) -> dict[str, str]:

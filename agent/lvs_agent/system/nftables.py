@@ -13,13 +13,14 @@ PLAIN_INTERFACE = re.compile(r"[\w.@+-]+\Z", re.ASCII)
 
 
 class Table(NamedTuple):
-    """A table of the family inet."""
+    """A table, of the family inet or netdev."""
 
     name: str
     content: tuple[str, ...]
     """The commands that add its sets, chains and rules."""
     namespace: str | None = None
     """The name of its network namespace, if that is not the agent's."""
+    family: str = "inet"
 
     def count_rules(self) -> int:
         """Return how many rules the kernel lists for it."""
@@ -40,9 +41,9 @@ def keep_nat(name: str) -> Table:
 
 def change_table(present: Table | None, wanted: Table | None) -> str:
     """Return commands that replace one table by another in one transaction. None is no table."""
-    commands = [] if present is None else [remove_table("inet", present.name)]
+    commands = [] if present is None else [remove_table(present.family, present.name)]
     if wanted is not None:
-        commands.append(replace_table("inet", wanted.name, wanted.content))
+        commands.append(replace_table(wanted.family, wanted.name, wanted.content))
     return "\n".join(commands)
 
 

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from ..table_keeper import Done
 
 INET = 1  # NFPROTO_INET
+_FAMILIES = {"inet": INET, "netdev": 5}
 MISSING = "there is no nft program (package nftables)"
 _GET_RULE, _RULE_TABLE = 10 << 8 | 7, 1  # linux/netfilter/nf_tables.h
 _GET_CHAIN, _CHAIN_TYPE = 10 << 8 | 4, 7
@@ -34,18 +35,29 @@ _MFD_CLOEXEC = 1
 
 def lacks_rules(family: int, table: str, expected: int) -> bool:
     """Whether a table is known to have fewer rules. It counts twice: a change to any table can disturb a listing."""
-    body = bytes((family, 0, 0, 0)) + netlink.attribute(_RULE_TABLE, octets(table) + b"\0")
-    listing = netlink.frame(_GET_RULE, netlink.REQUEST | netlink.DUMP, 1, body)
     try:
-        return all(len(netlink_io.request(netlink_io.NETFILTER, listing)) < expected for _attempt in range(2))
+        return all(_count_rules(family, table) < expected for _attempt in range(2))
     except OSError:
         return False
+
+
+def has_rules(table: Table) -> bool:
+    """Whether the kernel is known to have a table of that name with any rule."""
+    with contextlib.suppress(OSError), inside(table.namespace):
+        return _count_rules(_FAMILIES[table.family], table.name) > 0
+    return False
+
+
+def _count_rules(family: int, table: str) -> int:
+    body = bytes((family, 0, 0, 0)) + netlink.attribute(_RULE_TABLE, octets(table) + b"\0")
+    listing = netlink.frame(_GET_RULE, netlink.REQUEST | netlink.DUMP, 1, body)
+    return len(netlink_io.request(netlink_io.NETFILTER, listing))
 
 
 def is_lost(table: Table) -> bool:
     """Whether another program has removed a table, or some of its rules."""
     with contextlib.suppress(OSError), inside(table.namespace):
-        return lacks_rules(INET, table.name, table.count_rules())
+        return lacks_rules(_FAMILIES[table.family], table.name, table.count_rules())
     return False
 
 

@@ -56,7 +56,7 @@ def test_a_hundred_thousand_idle_connections_are_handed_over(lab):
         assert wait(lambda: established(d2) >= HELD, 30, 0.5) is not None
         lab.cut("d1")
         assert wait(lambda: d2.has(VIP), 20) is not None
-        add_idle_connections(lab.client, d2, range(IDLE))
+        add_idle_connections(d2, range(IDLE))
         used, start = processor_time(d2), time.monotonic()
         steps.begin()
         d1 = lab.boot("d1")

@@ -11,10 +11,11 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
+import socket
 
 import pytest
-from failover_pair import VIP, Director, Lab, take_turns
-from netns import wait
+from failover_pair import VIP, Director, Lab, established, take_turns
+from netns import SLOWER, wait
 from open_downloads import Downloads
 
 pytestmark = pytest.mark.uml(limit=300)
@@ -30,6 +31,42 @@ def test_nobody_is_lost(lab: Lab):
     rows = take_turns(lab, "DR", "agent", held=30, rate=20)
     assert [row["lost"] for row in rows] == [0] * len(rows)
     assert rows[1]["failed"] == {}
+
+
+@pytest.mark.parametrize("engine", ["agent", "keepalived"])
+def test_the_backup_gets_the_connections_and_no_other_host_does(lab: Lab, engine: str):
+    """keepalived does not tell its MAC address."""
+    with lab.pair("DR", "agent") as booted:
+        d1, d2 = booted
+        if engine == "keepalived":
+            lab.cut("d2")
+            d1.stop(d1.program, limit=20 * SLOWER)
+            d1.up("DR", "agent", lab.advert_int, 1)
+            lab.engine = engine
+            d2 = lab.boot("d2")
+            assert wait(lambda: len(d2.real_servers()) == 4, 60) is not None
+        await_master(d1, d2)
+        assert wait(lambda: "02:00:00:00:00:02" in d1.run("ip", "neigh", "show", "224.0.0.81"), 30, 0.2) is not None
+        lab.client.batch("neigh flush dev eth0")
+        with lab.servers[0]:
+            bystander = socket.socket(type=socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
+        with bystander:
+            bystander.bind(("", 8848))
+            membership = socket.inet_aton("224.0.0.81") + socket.inet_aton("10.0.0.11")
+            bystander.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, membership)
+            with contextlib.closing(Downloads(lab.client, VIP, ["10.0.0.9"] * 20)):
+                assert wait(lambda: established(d2) >= 20, 30, 0.2) is not None
+            with pytest.raises(BlockingIOError):
+                bystander.recv(2000)
+        d1.stop(d1.program, limit=20 * SLOWER)
+        assert d1.run("ip", "neigh", "show", "nud", "permanent") == ""
+
+
+def await_master(master: Director, backup: Director) -> None:
+    def has_settled() -> bool:
+        return master.has(VIP) and not backup.has(VIP) and "backup" in backup.run("ipvsadm", "-l", "--daemon")
+
+    assert wait(has_settled, 60, 0.2) is not None
 
 
 def await_holder(lab: Lab, director: Director) -> None:

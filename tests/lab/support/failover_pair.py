@@ -10,7 +10,6 @@ import os
 import re
 import shutil
 import signal
-import socket
 import statistics
 import subprocess
 import sys
@@ -23,6 +22,8 @@ from speaker import ENVIRONMENT
 
 from lvs_agent.control import unix
 from lvs_agent.ipvs import sync
+from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
+from lvs_agent.ipvs.sync_interface_io import open_local_sender
 from lvs_agent.ipvs.table import Forward
 
 VIP, GATE = "10.0.0.100", "10.1.0.100"
@@ -218,8 +219,8 @@ def established(director) -> int:
     return sum(int(row.split()[4]) for row in rows)
 
 
-def add_idle_connections(client: Host, director: Host, numbers: range) -> None:
-    """Send them to the director's sync daemon, as another director would, until it has all."""
+def add_idle_connections(director: Host, numbers: range) -> None:
+    """Send them to the director's sync daemon, until it has all."""
     flags, wanted = sync.F_NOOUTPUT | Forward.DR, established(director) + len(numbers)
     records = (
         sync.Record(6, f"10.64.0.{n % 250}", 2000 + n // 250, VIP, 80, f"10.0.0.{11 + n % 2}", 80, flags, 1, 0, 900)
@@ -228,12 +229,11 @@ def add_idle_connections(client: Host, director: Host, numbers: range) -> None:
     datagrams = list(sync.datagrams(7, records, 1400))
 
     def send() -> bool:
-        with client:
-            out = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        with director:
+            out, place = open_local_sender(Daemon(STATE_BACKUP, "eth0"))
         with out:
-            out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton("10.0.0.9"))
             for number, datagram in enumerate(datagrams, 1):
-                out.sendto(datagram, ("224.0.0.81", 8848))
+                out.sendto(datagram, place)
                 if number % 16 == 0 or number == len(datagrams):
                     assert wait(lambda: not has_queued_datagrams(director), 10, 0.001) is not None
         return established(director) >= wanted

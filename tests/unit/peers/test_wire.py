@@ -53,6 +53,13 @@ def test_a_director_tells_of_itself_beside_the_keys_of_1_4():
         wire.decode(wire.encode(report).replace(b"2001:db8::1", b"example.org/"))
 
 
+def test_only_a_well_formed_mac_address_is_taken():
+    report = wire.Report(STATE, sync_mac="02:00:00:00:00:0a")
+    assert wire.decode(wire.encode(report)) == report
+    with pytest.raises(ValueError, match="sync_mac"):
+        wire.decode(wire.encode(wire.Report(STATE, sync_mac="02:00:00:00:00:0a accept")))
+
+
 def test_what_a_newer_agent_adds_is_ignored():
     body = b'{"said":{"master":true,"new":[]},"name":"a","shares":{"b":{"weight":2,"new":1}},"new":1}'
     assert wire.decode(body) == wire.Report(PeerState(master=True), "a", {"b": ShareState(2)})
