@@ -312,6 +312,7 @@ tiers:
   tests/scenarios/test_several_instances.py: {test_standby_fails_only_if_*: ci}
   tests/scenarios/test_one_way_link.py: {"*": all, test_both_directors_*: ci, test_a_failback_keeps_*: ci}
   tests/scenarios/test_stale_primary.py: {"*": all, "test_a_restart_*writable*": ci, "test_a_descendant_*": ci, "test_the_election_*PostgreSQL-tog*": ci}
+  tests/scenarios/test_writes.py: {"*": all, "*[PostgreSQL-floating]": ci, "*[Redis-service]": ci, "test_half_*[GTIDs-service]": ci, "*_elections[0]": ci}
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
   tests/scenarios/test_screen.py: ci
   tests/scenarios/test_sites.py: ci

@@ -199,9 +199,17 @@ def would_change(module: AnsibleModule, status: Status) -> bool:
 def end_standby(module: AnsibleModule) -> str:
     """Return the error or ''."""
     error = run_standby(module, "--end")
-    if error or not module.params["reclaim"]:
+    routers = module.params["reclaim"]
+    if error or not routers:
         return error
-    return run_standby(module, "--", *module.params["reclaim"], command="takeover") or run_standby(module, "--end")
+    error = refuse_takeover(routers) or run_standby(module, "--", *routers, command="takeover")
+    return error or run_standby(module, "--end")
+
+
+def refuse_takeover(routers: list[str]) -> str:
+    """Return an error or ''. A takeover in FAULT says that this host's database is right, which no play can know."""
+    faulty = readiness.list_faulty(readiness.select(read_status(), routers))
+    return f"it is in FAULT for {', '.join(faulty)}; see lvs-agent status" if faulty else ""
 
 
 def reach_state(module: AnsibleModule, status: Status | None, *, is_changed: bool) -> None:
@@ -210,7 +218,8 @@ def reach_state(module: AnsibleModule, status: Status | None, *, is_changed: boo
     if state == "standby":
         stand_by(module, was_standing_by=bool(status and readiness.is_standing_by(status)))
     elif state == "master":
-        if error := make_request(module, "takeover", *([] if duration is None else ["--for", str(duration)])):
+        words = [] if duration is None else ["--for", str(duration)]
+        if error := refuse_takeover(module.params["routers"]) or make_request(module, "takeover", *words):
             module.fail_json(msg=f"the director cannot take over: {error}")
     elif state == "elected":
         if error := make_request(module, "standby", "--end"):

@@ -11,13 +11,14 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
+from .. import primary_advice
 from ..failure_kind import FailureKind
 from ..plan.track_checks import read_standby_signs
 from ..pool.primary import FIRST_RESULT_TIME, Election, Opinion, Sighting, choose_opinion, elect, list_awaited
 from ..problem import Finding, make_finding
 from ..server_role import Role, classify_failure
 from ..service_key import ServerKey
-from ..succession import REPLICA_REMEDY, UNTOLD_REMEDY, Record, Standing
+from ..succession import LAG_TIME, Record, Standing
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context
@@ -132,7 +133,7 @@ class Primaries:
         if server in self.find_drained(self._services()[service]):
             return "is drained; undrain it first"
         if standing is Standing.REPLICA:
-            return f"{standing.value}; {REPLICA_REMEDY}"
+            return f"{standing.value}; {primary_advice.REPLICA_REMEDY}"
         return "does not pass its checks; promote it, or repair it" if standing is None else ""
 
     def choose(self, servers: Mapping[str, str]) -> None:
@@ -162,6 +163,8 @@ class Primaries:
         if after.primary != before.primary:
             source = ", as on a linked director" if told and after.primary == told.record.primary else ""
             log.info("%s: the primary is %s%s", service.name, after.primary or "not known", source)
+        if after.record.missing and after.record.term != before.record.term:
+            log.warning("%s", primary_advice.report_loss(service.name, after.record.primary, after.record).cause)
         if (after.primary, after.record) != (before.primary, before.record):
             self.on_elected()
         return after.primary
@@ -172,31 +175,34 @@ class Primaries:
         return standing is None or standing.may_serve
 
     def list_problems(self) -> Iterator[Finding]:
-        """Report servers that accept writes but do not get them, and checks that cannot ask."""
+        """Report servers that accept writes but do not get them, checks that cannot ask, and missing writes."""
+        now = self._loop.now()
         for name, election in self.elections.items():
+            record, histories = election.record, election.histories
             untold = [server for server, standing in election.standings.items() if standing is Standing.UNTOLD]
             if election.standings and not election.primary:
-                yield from self._explain_vacancy(self._services()[name], election)
-            if rivals := ", ".join(sorted(election.rivals.difference(untold))):
-                text = f"{name}: {election.primary} is the primary and has the clients, but {rivals} accepts writes too"
-                yield make_finding("two-primaries", name, text)
-            if unasked := [server for server, history in election.histories.items() if history.role is Role.NOT_ASKED]:
+                yield from self._explain_vacancy(name, election)
+            for server in sorted(election.rivals.difference(untold)):
+                yield primary_advice.report_rival(name, _name(election, server), _name(election, election.primary))
+            if unasked := [server for server, history in histories.items() if history.role is Role.NOT_ASKED]:
                 text = f"{name}: the check cannot ask {', '.join(unasked)} for the role, so a failover may go unnoticed"
                 yield make_finding("role-unchecked", name, text)
             elif untold and election.primary:
-                text = f"{name}: {', '.join(untold)} {Standing.UNTOLD.value}; {UNTOLD_REMEDY}"
-                yield make_finding("role-unchecked", name, text)
+                yield primary_advice.report_untold(name, ", ".join(untold))
+            for server, history in histories.items():
+                if election.primary not in ("", server) and now > history.kept_up_at + LAG_TIME:
+                    yield primary_advice.report_lag(name, _name(election, server), record)
+            if record.missing:
+                yield primary_advice.report_loss(name, record.primary, record)
 
-    def _explain_vacancy(self, service: Service, election: Election) -> Iterator[Finding]:
-        """Before the first election, a claimant is held back only by a server that the file prefers."""
-        server, standing = max(election.standings.items(), key=lambda item: item[1] is not Standing.REPLICA)
-        fault = "may be a replica of a server that the file prefers" if standing.may_serve else standing.value
-        remedy = f"run `lvs-agent elect {ServerKey.parse(server).address}`"
-        if standing is Standing.REPLICA:
-            remedy = REPLICA_REMEDY
-        if self._loop.now() >= election.histories[server].since + FIRST_RESULT_TIME + INTERVAL:
-            text = f"{service.name}: {server} accepts writes, but {fault}. If it has all data, {remedy}"
-            yield make_finding("primary-unknown", service.name, text)
+    def _explain_vacancy(self, service: str, election: Election) -> Iterator[Finding]:
+        """Report each claimant that has lasted. Replicas are named only if there is no other."""
+        standings = election.standings
+        for server in [name for name, one in standings.items() if one is not Standing.REPLICA] or standings:
+            if self._loop.now() >= election.histories[server].since + FIRST_RESULT_TIME + INTERVAL:
+                yield primary_advice.report_vacancy(
+                    service, _name(election, server), standings[server], election.record
+                )
 
     def _review(self, now: float) -> None:
         services, self._review_at = self._services(), math.inf
@@ -250,6 +256,11 @@ class Primaries:
             is_hanging=any(_is_late(task, HANG_TIME, now) for task in tasks),
             is_busy=may_stay_busy and role is Role.SILENT and all(map(_is_slow_database, failed)),
         )
+
+
+def _name(election: Election, server: str) -> primary_advice.Party:
+    command = f"run `lvs-agent elect {ServerKey.parse(server).address}` on the master"
+    return primary_advice.Party(server, election.histories[server].lineage, command)
 
 
 def _read_failure(task: Task[Any]) -> Role:

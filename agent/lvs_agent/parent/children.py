@@ -103,6 +103,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.ExtendReturn,
         m.GiveWay,
         m.Compared,
+        m.OwnPrimaries,
         m.TrackedPrimaries,
         m.PeerPrimaries,
         m.Advertise,

@@ -199,7 +199,7 @@ class Parent:
                 self._socket_error = str(error)
                 log.error("no control socket at %s: %s", self.options.socket_path, error.strerror)
         self.mastership_requests.retry()
-        self._primaries.retry()
+        self._primaries.maintain(self.loop.now())
         self.loop.wake("control socket", self.loop.now() + SOCKET_CHECK_INTERVAL, self._maintain_socket)
 
     def _turn(self) -> None:

@@ -15,7 +15,11 @@ from typing import Any
 from ..ipc import messages
 from ..problem import Finding, make_finding
 from ..state_file_io import StateFile, list_damage
-from ..succession import dump_record, dump_report, load_record, load_report
+from ..succession_json import dump_record, dump_report, load_record, load_report
+
+POSITION_INTERVAL = 10.0
+"""Seconds between two writes for which only a position has changed, as it does with each check of a busy database."""
+_POSITION_KEYS = ("position", "settled")
 
 Facts = tuple[messages.OwnPrimaries, messages.TrackedPrimaries]
 
@@ -27,6 +31,7 @@ class PrimariesFile:
         self._file = StateFile(os.path.join(state_directory, "primaries.json"), _load_facts)
         self.facts = self._file.read() or (messages.OwnPrimaries({}), messages.TrackedPrimaries({}))
         """What the checker and the VRRP process have last reported, for their successors."""
+        self._is_outdated, self._due = False, 0.0
         if self._file.damage:
             self._store()
 
@@ -34,12 +39,15 @@ class PrimariesFile:
         """Replace the records of the process that has sent this message."""
         before, (own, tracked) = _dump_facts(self.facts), self.facts
         self.facts = (message, tracked) if isinstance(message, messages.OwnPrimaries) else (own, message)
-        if _dump_facts(self.facts) != before:
+        after = _dump_facts(self.facts)
+        self._is_outdated |= after != before
+        if _omit_positions(after) != _omit_positions(before):
             self._store()
 
-    def retry(self) -> None:
-        """Write the file if that has failed."""
-        if self._file.write_error:
+    def maintain(self, now: float) -> None:
+        """Write the file if that has failed, or if new positions are due."""
+        if self._file.write_error or (self._is_outdated and now >= self._due):
+            self._due = now + POSITION_INTERVAL
             self._store()
 
     def list_problems(self) -> Iterator[Finding]:
@@ -49,7 +57,7 @@ class PrimariesFile:
             yield make_finding("state-not-saved", self._file.path, self._file.write_error)
 
     def _store(self) -> None:
-        document = _dump_facts(self.facts)
+        document, self._is_outdated = _dump_facts(self.facts), False
         with contextlib.suppress(OSError):  # it is a problem, and is tried again
             self._file.write(document if any(document.values()) else None)
 
@@ -60,6 +68,12 @@ def _dump_facts(facts: Facts) -> dict[str, dict[str, Any]]:
         "services": {name: dump_record(record) for name, record in facts[0].records.items()},
         "instances": {name: dump_report(report._replace(witness=None)) for name, report in facts[1].reports.items()},
     }
+
+
+def _omit_positions(value: Any) -> Any:
+    if not isinstance(value, dict):
+        return value
+    return {key: _omit_positions(part) for key, part in value.items() if key not in _POSITION_KEYS}
 
 
 def _load_facts(document: Any) -> Facts:

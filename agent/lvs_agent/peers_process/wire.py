@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Union
 import voluptuous as vol
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import ledger
 
-from .. import succession
+from .. import succession, succession_json
 from ..finishing import messages as finishing
 from ..measure import messages as probing
 from ..peers.ability import ID_LENGTH, MAX_IDS, Ability, Health, Rank, Reach, Role
@@ -320,8 +320,8 @@ _SCHEMA = vol.Schema(
         "probing": probing.SCHEMA,
         **finishing.SCHEMA,
         "primaries": {str: vol.All(list, _PRIMARY, vol.Coerce(tuple))},
-        "elections": {str: _load_with(succession.load_record)},
-        "databases": {str: _load_with(succession.load_report)},
+        "elections": {str: _load_with(succession_json.load_record)},
+        "databases": {str: _load_with(succession_json.load_report)},
         "more": bool,
         "judges": bool,
         "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
@@ -506,8 +506,8 @@ def encode(message: Message) -> bytes:
     elif isinstance(message, Primaries):
         fields = {
             "primaries": message.primaries,
-            "elections": {name: succession.dump_record(record) for name, record in message.records.items()},
-            "databases": {name: succession.dump_report(report) for name, report in message.reports.items()},
+            "elections": {name: succession_json.dump_record(record) for name, record in message.records.items()},
+            "databases": {name: succession_json.dump_report(report) for name, report in message.reports.items()},
         }
     else:
         fields = {"sample": message.keys}

@@ -14,8 +14,24 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
+from ..position import has_more
 from ..server_role import Role, keeps_clients
-from ..succession import PROMOTION_TIME, Lineage, Record, Standing, Witness, has_caught_up, judge, renew
+from ..succession import (
+    MISSING_TIME,
+    PROMOTION_TIME,
+    Lineage,
+    Mark,
+    Record,
+    Standing,
+    Witness,
+    has_caught_up,
+    has_deposed,
+    is_lagging,
+    judge,
+    mark_stale,
+    renew,
+    settle,
+)
 
 RIVALRY_TIME = 3.0
 """Seconds for which two servers must claim together before that counts. In a switchover, the checks of the two are not
@@ -61,7 +77,10 @@ class Sighting(NamedTuple):
 
 
 class History(NamedTuple):
-    """since: when it got this role or was promoted. is_promoted: as in `Witness`. is_read_only: at its last pass."""
+    """since: when it got this role or was promoted. is_promoted: as in `Witness`. is_read_only: at its last pass.
+
+    kept_up_at: when it last was no replica that lags.
+    """
 
     role: Role
     since: float
@@ -69,6 +88,8 @@ class History(NamedTuple):
     is_replica: bool = False
     is_promoted: bool = False
     is_read_only: bool = False
+    kept_up_at: float = math.inf
+    lineage: Lineage | None = None
 
 
 class Election(NamedTuple):
@@ -84,6 +105,7 @@ class Election(NamedTuple):
     standings: Mapping[str, Standing] = MappingProxyType({})
     rivals: frozenset[str] = frozenset()
     passed_at: float = -math.inf
+    marks: tuple[Mark, ...] = ()
 
     @property
     def has_writable_primary(self) -> bool:
@@ -109,15 +131,9 @@ def choose_opinion(own: Opinion, others: list[Opinion]) -> Opinion | None:
     more elections is, and then the older choice. But a master that was cut off may have missed a promotion.
     """
     opinions = [one for one in (own, *others) if one.record.primary]
-    current = [one for one in opinions if not any(_has_deposed(other.record, one.record) for other in opinions)]
+    current = [one for one in opinions if not any(has_deposed(other.record, one.record) for other in opinions)]
     best = max(current, key=_rank_opinion, default=own)
     return None if best is own else best
-
-
-def _has_deposed(record: Record, other: Record) -> bool:
-    """In a pair, a backup also elects the other half if it is only cut off from the primary itself."""
-    is_pair = record.lineage is not None and bool(record.lineage.sources)
-    return record.term > other.term > 0 and other.primary in record.stale and not is_pair
 
 
 def _rank_opinion(opinion: Opinion) -> tuple[bool, int, float]:
@@ -150,26 +166,38 @@ def elect(
         )
         for name, one in sightings.items()
     }
+    served = told.record.primary if told is not None and told.is_master and told.tenure is not None else ""
+    if served in sightings and sightings[served].role is Role.SILENT:  # this director may only have lost its path there
+        witnesses[served] = Witness(claims=False, is_unasked=True)
     if chosen:
-        record = renew(record, chosen, witnesses)
+        record = _overrule(record, chosen, witnesses)
     standings = {name: judge(record, name, witnesses) for name, one in sightings.items() if one.role is Role.CLAIMS}
     election = before._replace(primary=present, record=record, histories=histories, standings=standings)
     primary = _choose_primary(election, sightings, timeout, now)
 
+    marks = before.marks
     # A read-only server gets no writes, so the last primary can still follow it.
     if primary and sightings[primary].is_steady and not (sightings[primary].is_read_only and record.primary):
-        record = renew(record, primary, witnesses)
+        record, marks = settle(renew(record, primary, witnesses), marks, histories[primary].passed_at)
     since = before.since if primary == before.primary else now
-    rivals = _list_rivals(election._replace(primary=primary, since=since), sightings)
-    return Election(
-        primary,
-        since,
-        record._replace(stale=_list_stale(record, rivals, election, sightings)),
-        histories,
-        standings,
-        rivals,
-        histories[primary].passed_at if primary else before.passed_at,
+    if primary and now > since + MISSING_TIME:
+        record = record._replace(missing=0)
+    election = election._replace(primary=primary, since=since, record=record, marks=marks)
+    rivals = _list_rivals(election, sightings)
+    return election._replace(
+        record=_update_stale(election, rivals, sightings),
+        rivals=rivals,
+        passed_at=histories[primary].passed_at if primary else before.passed_at,
     )
+
+
+def _overrule(record: Record, chosen: str, witnesses: Mapping[str, Witness]) -> Record:
+    """Return the record by an operator's choice, which no other present claimant may undo."""
+    record = renew(record, chosen, witnesses)
+    for name, one in witnesses.items():
+        if name != chosen and one.claims and one.lineage is not None and one.lineage.descends_from(record.lineage):
+            record = mark_stale(record, name, one.lineage)
+    return record
 
 
 def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: float) -> list[str]:
@@ -180,7 +208,10 @@ def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: flo
     own = sightings.get(election.primary)
     if own is None or not own.is_steady or own.is_overdue or own.is_hanging:
         is_recent = now < election.passed_at + PROMOTION_TIME
-        return [name for name, one in sightings.items() if is_recent and (one.role is Role.DENIES or one.is_replica)]
+        awaited = [name for name, one in sightings.items() if one.role is Role.DENIES or one.is_replica]
+        if own is not None and own.role is Role.SILENT and not own.is_busy and election.record.position is not None:
+            awaited.append(election.primary)  # it has the clients, and may return without its data
+        return awaited if is_recent else []
     successors = (name for name, standing in election.standings.items() if standing is Standing.SUCCESSOR)
     is_expected = any(election.histories[name].is_promoted for name in successors if name != election.primary)
     return [election.primary] if is_expected else []
@@ -189,8 +220,15 @@ def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: flo
 def _make_witness(sighting: Sighting, history: History, *, was_away: bool) -> Witness:
     """A drained server neither supersedes another one nor holds it back."""
     role = sighting.role if sighting.weight else Role.SILENT
-    is_unasked = role is Role.NOT_ASKED
-    return Witness(role is Role.CLAIMS, sighting.lineage, sighting.is_equal, history.is_promoted, is_unasked, was_away)
+    return Witness(
+        role is Role.CLAIMS,
+        sighting.lineage,
+        sighting.is_equal,
+        history.is_promoted,
+        is_unasked=role is Role.NOT_ASKED,
+        was_away=was_away,
+        is_read_only=sighting.is_read_only,
+    )
 
 
 def _follow(election: Election, name: str, sighting: Sighting, now: float) -> History:
@@ -209,6 +247,8 @@ def _follow(election: Election, name: str, sighting: Sighting, now: float) -> Hi
         is_replica=sighting.is_replica,
         is_promoted=is_rising and is_expected and (before.is_replica or before.is_promoted),
         is_read_only=sighting.is_read_only if sighting.is_steady else before.is_read_only,
+        kept_up_at=min(before.kept_up_at, now) if is_lagging(election.record, sighting.lineage) else now,
+        lineage=sighting.lineage,
     )
 
 
@@ -221,10 +261,7 @@ def _take_opinion(own: Election, opinion: Opinion | None, sightings: Mapping[str
     if opinion is None or opinion.record.primary not in sightings:
         return own.primary, own.record
     told, advised = opinion.record, sightings[opinion.record.primary]
-    if told.primary == own.record.primary:
-        record = told._replace(lineage=own.record.lineage or told.lineage) if told.term else own.record
-    else:
-        record = told
+    record = _merge_records(own.record, told) if told.primary == own.record.primary else told
     may_serve = advised.role is Role.NOT_ASKED or (advised.is_steady and not advised.is_read_only)
     if may_serve and opinion.tenure is not None:
         return told.primary, record
@@ -233,35 +270,48 @@ def _take_opinion(own: Election, opinion: Opinion | None, sightings: Mapping[str
     return ("", record) if told.term > own.record.term and not advised.is_replica else (own.primary, own.record)
 
 
+def _merge_records(own: Record, told: Record) -> Record:
+    """Return the told record of the same primary, with what this director has seen of it unless that is outdated."""
+    if not told.term:
+        return own
+    is_outdated = own.position is None or told.term > own.term or has_more(told.position, own.position)
+    if own.lineage is None or (told.position is not None and is_outdated):
+        return told
+    return told._replace(lineage=own.lineage, settled=own.settled)
+
+
 def _list_rivals(election: Election, sightings: Mapping[str, Sighting]) -> frozenset[str]:
     histories, primary = election.histories, election.primary
     return frozenset(
         name
         for name, standing in election.standings.items()
         if primary not in ("", name)
-        and standing not in (Standing.EQUAL, Standing.REPLICA)
+        and standing.is_rival
         and not (histories[name].is_read_only or histories[primary].is_read_only or sightings[name].is_retrying)
         and min(histories[name].passed_at, histories[primary].passed_at)
         >= max(histories[name].since, election.since) + RIVALRY_TIME
     )
 
 
-def _list_stale(
-    record: Record, rivals: frozenset[str], election: Election, sightings: Mapping[str, Sighting]
-) -> frozenset[str]:
-    """A rival lacks the writes that the primary gets meanwhile, unless it is a replica that the check cannot see."""
-    behind = {
-        name
-        for name in rivals
-        if not election.histories[name].is_promoted and election.standings[name] is not Standing.UNTOLD
-    }
-    return frozenset(
-        name
-        for name, one in sightings.items()
-        if name in record.stale | behind
-        and name != record.primary
-        and not has_caught_up(one.lineage, is_standby=one.is_replica)
-    )
+def _update_stale(election: Election, rivals: frozenset[str], sightings: Mapping[str, Sighting]) -> Record:
+    """Return the record with the servers that are stale now."""
+    record = election.record
+    for name, one in sightings.items():
+        if name == record.primary or has_caught_up(one.lineage, is_standby=one.is_replica):
+            record = record._replace(stale=record.stale - {name})
+        elif election.primary and _has_missed_writes(election, name, is_rival=name in rivals):
+            record = mark_stale(record, name, one.lineage)
+    return record._replace(stale=record.stale.intersection(sightings))
+
+
+def _has_missed_writes(election: Election, name: str, *, is_rival: bool) -> bool:
+    """Return whether the primary has worked on while another server got none of its writes."""
+    history, standing = election.histories[name], election.standings.get(name)
+    worked_at = election.histories[election.primary].passed_at
+    if standing is Standing.BEHIND:
+        return worked_at > history.since
+    is_cut_off = history.is_replica and worked_at > history.kept_up_at + RIVALRY_TIME
+    return is_cut_off or (is_rival and not history.is_promoted and standing is not Standing.UNTOLD)
 
 
 def _choose_primary(election: Election, sightings: Mapping[str, Sighting], timeout: float, now: float) -> str:

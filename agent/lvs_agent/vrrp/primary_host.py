@@ -12,12 +12,29 @@ import math
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ..position import Position, has_more
 from ..server_role import Role, TrackedRole
-from ..succession import PROMOTION_TIME, HostReport, Record, Standing, Witness, has_caught_up, judge, renew
+from ..succession import (
+    MISSING_TIME,
+    PROMOTION_TIME,
+    HostReport,
+    Mark,
+    Record,
+    Standing,
+    Witness,
+    has_caught_up,
+    is_lagging,
+    judge,
+    mark_stale,
+    renew,
+    settle,
+)
 
 HERE, ELSEWHERE = "here", "elsewhere"
 RIVALRY_TIME = 5.0
 """Seconds for which a backup must pass beside a working master. In a switchover it does so for a moment."""
+NOTICE_TIME = 1.0
+"""Seconds that a master needs to notice the end of its database. A later advert shows that the database has worked."""
 PEER_MEMORY = 10.0
 """Seconds without a report after which the other hosts count as down, and so cannot be promoted."""
 
@@ -40,6 +57,25 @@ class Host(NamedTuple):
     is_rival: bool = False
     standing: Standing | None = None
     """None unless it passes."""
+    kept_up_at: float = math.inf
+    """When its database last was no replica that lags."""
+    marks: tuple[Mark, ...] = ()
+    elected_at: float = math.inf
+    """When this process first confirmed the present term as master."""
+    predecessor: str = ""
+    """The linked host that last called itself the primary, until it has learnt of a later election."""
+    alone_since: Position | None = None
+    """The primary's position when the reports of the other hosts ceased."""
+
+    @property
+    def is_ahead_unheard(self) -> bool:
+        """Whether a host that is cut off may be master too, without knowing that this one has the later data.
+
+        Both halves of a pair are elected in a partition, but only one gets writes.
+        """
+        if self.record.is_of_pair:
+            return self.record.primary == HERE and has_more(self.record.position, self.alone_since)
+        return self.record.primary == HERE and bool(self.predecessor)
 
     @property
     def report(self) -> HostReport:
@@ -83,38 +119,87 @@ def follow(before: Host, view: View, now: float) -> Host:
     is_promoted = claims and was_promoted and not is_replica and view.master_heard_at < since + PROMOTION_TIME
     served_at = now if view.is_master else before.served_at
     was_away = since > served_at + role.timeout
-    witness = Witness(claims, role.lineage, role.is_equal, is_promoted, role.role is Role.NOT_ASKED, was_away)
+    is_unasked = role.role is Role.NOT_ASKED
+    witness = Witness(claims, role.lineage, role.is_equal, is_promoted, is_unasked, was_away, role.is_read_only)
 
     record = _learn_of_successor(before.record, view)
-    standing = judge(record, HERE, _list_witnesses(record, witness, view.reports)) if claims else None
-    is_rival = (
-        standing not in (None, Standing.EQUAL, Standing.REPLICA)
-        and not role.is_read_only
-        and view.master_heard_at >= since + RIVALRY_TIME
+    standing = _judge(record, witness, view) if claims else None
+    has_lasted = view.master_heard_at >= since + RIVALRY_TIME
+    host = before._replace(
+        record=record,
+        witness=witness,
+        is_replica=is_replica,
+        since=since,
+        served_at=served_at,
+        is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_lasted,
+        standing=standing,
+        kept_up_at=min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now,
+        predecessor=_find_predecessor(before.predecessor, record, view.reports),
+        alone_since=None if view.reports else before.alone_since or record.position,
     )
     is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
     if has_caught_up(role.lineage, is_standby=is_replica) or (record.primary == HERE and is_latest):
         record = record._replace(stale=frozenset())
-    elif is_rival and not is_promoted and standing is not Standing.UNTOLD:
-        record = record._replace(stale=frozenset([HERE]))
+    elif _has_missed_writes(host, witness, view.master_heard_at):
+        record = mark_stale(record, HERE, role.lineage)
 
     may_be_outdated = before.may_be_outdated and view.is_linked and not view.reports and not view.is_master
     if may_be_outdated and standing is not None and _needs_confirmation(record, standing, role):
         standing = Standing.UNCONFIRMED
     reported_at = now if view.reports else before.reported_at
     has_peer = bool(view.reports) or (before.has_peer and (may_be_outdated or now < reported_at + PEER_MEMORY))
-    return Host(
-        record, has_peer, reported_at, may_be_outdated, witness, is_replica, since, served_at, is_rival, standing
+    return host._replace(
+        record=record, has_peer=has_peer, reported_at=reported_at, may_be_outdated=may_be_outdated, standing=standing
     )
 
 
-def confirm(host: Host, view: View) -> Host:
-    """Return the state of a master, which is the primary if it passes. Equals and read-only servers need no record."""
+def confirm(host: Host, view: View, now: float) -> Host:
+    """Return the state of a master, which is the primary if it passes.
+
+    The nodes of a cluster and read-only servers need no record.
+    """
     witness = host.witness
-    if witness is None or not witness.claims or witness.is_equal or (view.role.is_read_only and host.record.primary):
+    if witness is None or not witness.claims or (witness.is_read_only and host.record.primary):
+        return host
+    if witness.is_equal and not host.is_replica:
         return host
     record = renew(host.record, HERE, _list_witnesses(host.record, witness, view.reports))
-    return host._replace(record=record._replace(stale=frozenset()), witness=witness._replace(is_promoted=False))
+    record, marks = settle(record._replace(stale=frozenset()), host.marks, now)
+    elected_at = min(host.elected_at, now) if record.term == host.record.term else now
+    if now > elected_at + MISSING_TIME:
+        record = record._replace(missing=0)
+    return host._replace(record=record, witness=witness._replace(is_promoted=False), marks=marks, elected_at=elected_at)
+
+
+def _judge(record: Record, own: Witness, view: View) -> Standing:
+    """Return this host's standing. Each host knows only of itself whether it is stale, and tells the others.
+
+    So a host that has not heard of the last election is taken for stale until it has. Without the primary's report,
+    its adverts show that it works.
+    """
+    witnesses = _list_witnesses(record, own, view.reports)
+    if view.master_heard_at > -math.inf:
+        witnesses.setdefault(ELSEWHERE, Witness(claims=True))
+    for name, report in view.reports.items():
+        lineage = None if report.witness is None else report.witness.lineage
+        is_rejected = HERE in report.record.stale and lineage is not None and lineage.name in report.record.rejected
+        if is_rejected or report.record.term < record.term:
+            record = mark_stale(record, _name_host(name), lineage)
+    return judge(record, HERE, witnesses)
+
+
+def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
+    """Return whether the primary has worked on while this host's database got none of its writes."""
+    if host.standing is Standing.BEHIND:
+        return worked_at > host.since + NOTICE_TIME
+    is_cut_off = host.is_replica and worked_at > host.kept_up_at + RIVALRY_TIME
+    return is_cut_off or (host.is_rival and not witness.is_promoted and host.standing is not Standing.UNTOLD)
+
+
+def _find_predecessor(before: str, record: Record, reports: Mapping[str, HostReport]) -> str:
+    if record.primary != HERE:
+        return next((name for name, one in reports.items() if _is_primary(one, record)), before)
+    return "" if before in reports and reports[before].record.term >= record.term else before
 
 
 def _learn_of_successor(record: Record, view: View) -> Record:
@@ -126,7 +211,8 @@ def _learn_of_successor(record: Record, view: View) -> Record:
     latest = max((one.record for one in view.reports.values()), key=_rank_record, default=Record())
     is_update = latest.term == record.term and latest.primary == HERE and record.primary != HERE
     if latest.term > record.term or is_update:
-        return latest._replace(primary=ELSEWHERE, stale=stale)
+        rejected = latest.rejected | record.rejected if stale and is_update else latest.rejected
+        return latest._replace(primary=ELSEWHERE, stale=stale, rejected=rejected)
     if view.master_heard_at > -math.inf and (record.primary != HERE or view.role.role is not Role.CLAIMS):
         return record._replace(primary=ELSEWHERE, stale=stale)
     return record
@@ -140,9 +226,16 @@ def _list_witnesses(record: Record, own: Witness, reports: Mapping[str, HostRepo
     witnesses = {HERE: own}
     for name, report in reports.items():
         if report.witness is not None:
-            is_primary = report.record.primary == HERE and report.record.term == record.term
-            witnesses[ELSEWHERE if is_primary else f"host {name}"] = report.witness
+            witnesses[ELSEWHERE if _is_primary(report, record) else _name_host(name)] = report.witness
     return witnesses
+
+
+def _is_primary(report: HostReport, record: Record) -> bool:
+    return report.record.primary == HERE and report.record.term == record.term
+
+
+def _name_host(name: str) -> str:
+    return f"host {name}"
 
 
 def _needs_confirmation(record: Record, standing: Standing, role: TrackedRole) -> bool:

@@ -41,6 +41,7 @@ class Reason(enum.Enum):
     FAILS_OPEN = "fails-open"
     ROLE_IN_DOUBT = "role-in-doubt"
     READ_ONLY = "read-only"
+    LATER_ELECTION = "later-election"
     PREEMPT_DELAY = "preempt-delay"
 
 
@@ -189,6 +190,7 @@ RULES: Mapping[Reason, Rule] = {
         keeps_skew=True,
         condition=Condition.DEMOTED,
     ),
+    Reason.LATER_ELECTION: Rule("a former master has not heard of the new primary", MAX_LEASE),
     Reason.PREEMPT_DELAY: Rule("it waits for preempt_delay, or for the master's first advert", is_planned=True),
 }
 """In their order. The lease (SERVES_MORE) comes before some faults because it is granted in view of them, by a director
@@ -219,7 +221,7 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0, fitness: 
             counted.append(reason)
             if rule.overrides:
                 break
-    own = leased if Reason.SERVES_MORE in counted else tracked
+    own = leased if Reason.SERVES_MORE in counted else MAX_LEASE if Reason.LATER_ELECTION in counted else tracked
     planned, offer, declines = None, Offer.NONE, _DECLINES[fitness]
     for reason in counted:
         rule = RULES[reason]

@@ -16,10 +16,11 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import HIGHEST_PRIORITY
 
+from .. import primary_advice
 from ..ipc import messages
 from ..problem import Finding, make_finding
 from ..server_role import Role, keeps_clients
-from ..succession import REPLICA_REMEDY, UNTOLD_REMEDY, HostReport, Standing
+from ..succession import LAG_TIME, HostReport, Record, Standing, has_deposed, is_of_master
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
 from ..vrrp.planned import STANDBY
@@ -67,6 +68,10 @@ class PrimaryRole:
         self._published: Mapping[str, HostReport] = {}
         self._told: dict[str, tuple[Mapping[str, HostReport], float]] = {}
         """By linked host: its reports by instance, and when they arrived."""
+        self._records: Mapping[str, Record] = {}
+        self._masters_records: dict[str, Mapping[str, Record]] = {}
+        """Those of the services with one_primary: the checker's, and the last ones of each linked master."""
+        self._has_unaware_master = False
         self._trusted: set[str] = set()
         """The instances for which an operator has asked for a takeover."""
         self._is_reviewing = False
@@ -75,17 +80,37 @@ class PrimaryRole:
         """Continue from the last reports of an earlier process."""
         self._published = reports
 
-    def on_reports(self, peer: str, reports: Mapping[str, HostReport]) -> None:
-        """Take those of a linked host."""
-        before, _heard_at = self._told.get(peer, ({}, 0.0))
-        self._told[peer] = (reports, self._loop.now())
-        if reports != before:
+    def on_peer(self, message: messages.PeerPrimaries) -> None:
+        """Take what a linked host knows."""
+        before, _heard_at = self._told.get(message.peer, ({}, 0.0))
+        self._told[message.peer] = (message.reports, self._loop.now())
+        if message.reports != before:
             for name in [name for name in self._hosts if name in self._routers]:
                 self._apply(self._routers[name])
+        known = self._masters_records.get(message.peer, {})
+        self._masters_records[message.peer] = {
+            service: one.record
+            for service, one in message.opinions.items()
+            if is_of_master(one.record, known.get(service), is_master=one.is_master)
+        }
+        self.on_records(self._records)
+
+    def on_records(self, records: Mapping[str, Record]) -> None:
+        """Take the checker's elections. A master that was cut off before one of them must not win VRRP's."""
+        before, self._records = self._has_unaware_master, records
+        self._has_unaware_master = any(
+            has_deposed(records[service], record)
+            for told in self._masters_records.values()
+            for service, record in told.items()
+            if service in records
+        )
+        if self._has_unaware_master is not before:
+            for router in list(self._routers.values()):
+                self._apply(router)
 
     def on_master(self, name: str) -> None:
         """Record the election at once, because the former primary may return at any time."""
-        if name in self._hosts:
+        if name in self._hosts or self._has_unaware_master:
             self._loop.wake(self, self._loop.now(), self._review)
 
     def rename(self, names: Mapping[str, str]) -> None:
@@ -93,11 +118,16 @@ class PrimaryRole:
         self._hosts = {names[name]: host for name, host in self._hosts.items() if name in names}
 
     def trust(self, names: Iterable[str]) -> None:
-        """By a takeover while there is no master, an operator says that this host has the right data."""
+        """By a takeover, an operator says that this host has the right data.
+
+        A replica has to be promoted first. So has one that may be a replica, unless there is no master.
+        """
         for name in names:
-            if name in self._hosts and not _hears_master(self._routers[name], self._loop.now()):
+            refusal, router = self._find_refusal(name), self._routers[name]
+            may_be_replica = refusal is Standing.UNTOLD and _hears_master(router, self._loop.now())
+            if refusal not in (None, Standing.REPLICA) and not may_be_replica:
                 self._trusted.add(name)
-                self._apply(self._routers[name])
+                self._apply(router)
 
     def list_verdicts(self, router: VirtualRouter) -> track.Verdicts:
         """Follow the role of a virtual router's database, and return the verdicts that count for it."""
@@ -126,17 +156,26 @@ class PrimaryRole:
             self._arbiter.add(name, Reason.READ_ONLY)
         else:
             self._arbiter.remove(name, Reason.READ_ONLY)
+        is_ahead = name in self._hosts and self._hosts[name].is_ahead_unheard and self.is_linked()
+        knows_better = is_ahead or self._has_unaware_master
+        if knows_better and self._is_master(router):
+            self._arbiter.add(name, Reason.LATER_ELECTION)
+        else:
+            self._arbiter.remove(name, Reason.LATER_ELECTION)
         gives_way = router.machine.master and router.machine.master_priority in (STANDBY, READ_ONLY_PRIORITY)
         accepts_writes = bool(roles) and all(each.role is Role.CLAIMS and not each.is_read_only for each in roles)
         if gives_way and accepts_writes and router.machine.state is State.BACKUP and not self._find_refusal(name):
             self._arbiter.take_missed_offer(name)
-        if roles and not self._is_reviewing:
+        if (roles or knows_better) and not self._is_reviewing:
             self._is_reviewing = True
             self._loop.wake(self, self._loop.now() + INTERVAL, self._review)
 
-    def list_withheld(self, router: VirtualRouter) -> list[tuple[str, str]]:
-        """Return the checks and scripts that pass, but count as failed because the host has no right to the writes."""
-        return self._list_keys(router) if self._find_refusal(router.plan.name) else []
+    def list_replicas(self, router: VirtualRouter) -> list[tuple[str, str]]:
+        """Return the checks and scripts that pass, but count as failed because the database awaits its promotion."""
+        refusal, keys = self._find_refusal(router.plan.name), self._list_keys(router)
+        is_replica = refusal in (Standing.REPLICA, Standing.LAGGING, Standing.UNTOLD)
+        is_read_only = any(self._tracking.roles[key].is_read_only for key in keys)
+        return keys if refusal is not None and (is_replica or is_read_only) else []
 
     def describe(self, router: VirtualRouter, tracked: track.Tracked) -> status_types.Tracked:
         """As `Tracking.describe`, with the verdict that counts."""
@@ -146,33 +185,43 @@ class PrimaryRole:
         return {**self._tracking.describe(tracked, {(tracked.kind, tracked.name): 0}), "last": f"it {refusal.value}"}
 
     def list_problems(self) -> Iterator[Finding]:
-        """Report a role in doubt, and a host that accepts writes but does not get them."""
+        """Report a role in doubt, a host that accepts writes but does not get them, and missing writes."""
         for name, router in self._routers.items():
             if doubt := self._arbiter.list_reasons(name).get(Reason.ROLE_IN_DOUBT):
                 yield make_finding("role-unchecked", name, f"{name} keeps its VIPs until another host passes: {doubt}")
-            host, refusal = self._hosts.get(name, Host()), self._find_refusal(name)
-            if refusal is not None and not _hears_master(router, self._loop.now()):
-                remedy = REPLICA_REMEDY if refusal is Standing.REPLICA else "run `lvs-agent takeover` here"
-                message = f"{name}: this host accepts writes, but {refusal.value}. If it has all data, {remedy}"
-                yield make_finding("primary-unknown", name, message)
-            elif refusal is Standing.UNTOLD:
-                yield make_finding("role-unchecked", name, f"{name}: this host {refusal.value}; {UNTOLD_REMEDY}")
-            elif host.is_rival:
-                master = text(router.heard_source)
-                message = f"{name}: {master} is the primary and has the clients, but this host accepts writes too"
-                yield make_finding("two-primaries", name, message)
+            if name in self._hosts and self._list_keys(router):
+                yield from self._advise(router, self._hosts[name])
 
-    def _review(self, _now: float) -> None:
+    def _advise(self, router: VirtualRouter, host: Host) -> Iterator[Finding]:
+        name, now, record = router.plan.name, self._loop.now(), host.record
+        refusal, has_master = self._find_refusal(name), _hears_master(router, now)
+        lineage = None if host.witness is None else host.witness.lineage
+        own = primary_advice.Party("this host", lineage, "run `lvs-agent takeover` here")
+        if refusal is not None and not has_master:
+            yield primary_advice.report_vacancy(name, own, refusal, record)
+        elif refusal is Standing.UNTOLD:
+            yield primary_advice.report_untold(name, own.name)
+        elif host.is_rival:
+            master = primary_advice.Party(text(router.heard_source), record.lineage if record.primary != HERE else None)
+            yield primary_advice.report_rival(name, own, master)
+        elif has_master and record.primary != HERE and now > host.kept_up_at + LAG_TIME:
+            yield primary_advice.report_lag(name, own, record)
+        if record.missing and record.primary == HERE:
+            yield primary_advice.report_loss(name, own.name, record)
+
+    def _review(self, now: float) -> None:
         """Standings and reasons also depend on the time and on the state."""
         self._is_reviewing = False
         self._trusted = {
             name for name in self._trusted & self._routers.keys() if Reason.TAKEOVER in self._arbiter.list_reasons(name)
         }
         for name, router in list(self._routers.items()):
-            if self._list_keys(router):
+            if self._has_unaware_master or self._list_keys(router):
                 self._apply(router)
-                if router.machine.state is State.MASTER and not self._find_refusal(name):
-                    self._keep(name, primary_host.confirm(self._hosts[name], self._read_view(router)))
+            if self._list_keys(router) and router.machine.state is State.MASTER and not self._find_refusal(name):
+                self._keep(name, primary_host.confirm(self._hosts[name], self._read_view(router), now))
+                self._trusted.discard(name)
+                self._apply(router)
 
     def _find_host(self, router: VirtualRouter) -> Host:
         name = router.plan.name
@@ -188,6 +237,8 @@ class PrimaryRole:
         self._by_checks[frozenset(self._list_keys(self._routers[name]))] = host
         if host.standing is not before.standing and host.standing is not None:
             log.info("(%s) the database on this host %s", name, host.standing.value)
+        if host.record.missing and host.record.primary == HERE and before.record.term not in (0, host.record.term):
+            log.warning("%s", primary_advice.report_loss(name, "this host", host.record).cause)
         if self._published.get(name) != host.report:
             kept = {key: report for key, report in self._published.items() if key in self._routers}
             self._published = {**kept, name: host.report}
@@ -196,8 +247,7 @@ class PrimaryRole:
     def _find_refusal(self, name: str) -> Standing | None:
         """Return the standing that keeps a host from the VIPs although it passes."""
         standing = self._hosts[name].standing if name in self._hosts and self._list_keys(self._routers[name]) else None
-        is_overruled = name in self._trusted and standing is not Standing.REPLICA
-        return None if standing is None or standing.may_serve or is_overruled else standing
+        return None if standing is None or standing.may_serve or name in self._trusted else standing
 
     def _read_view(self, router: VirtualRouter) -> View:
         name, now, heard = router.plan.name, self._loop.now(), router.last_advert

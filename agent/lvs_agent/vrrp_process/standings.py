@@ -68,7 +68,7 @@ def list_standings(
             has_lost_role=not without_role.isdisjoint(members.get(name, (name,))),
         )
         troubles += _list_troubles(
-            instance, arbiter, primary_role, standbys.union(primary_role.list_withheld(instance))
+            instance, arbiter, primary_role, standbys.union(primary_role.list_replicas(instance))
         )
     return messages.Standings(standings, frozenset(failing), "; ".join([*dict.fromkeys(troubles)][:_NAMED_OBJECTS]))
 

@@ -73,7 +73,7 @@ def _is_standby(routers: Routers, name: str, now: float) -> bool:
     if last is None or not last.has_master(now):
         return False
     members = [routers.routers[each] for each in routers.members.get(name, (name,))]
-    standbys = routers.tracking.list_standbys().union(*map(routers.primary_role.list_withheld, members))
+    standbys = routers.tracking.list_standbys().union(*map(routers.primary_role.list_replicas, members))
     causes = {cause for each in members for cause in each.causes}
     return bool(causes) and causes <= {Cause(CauseKind(kind), each) for kind, each in standbys}
 

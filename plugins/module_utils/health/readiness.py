@@ -49,6 +49,12 @@ def list_mastered(status: Status | None) -> list[str]:
     return [name for name, instance in vrrp["instances"].items() if instance["state"] == "MASTER"] if vrrp else []
 
 
+def list_faulty(status: Status | None) -> list[str]:
+    """Return the virtual routers that are in FAULT."""
+    vrrp = status.get("vrrp") if status else None
+    return [name for name, instance in vrrp["instances"].items() if instance["state"] == "FAULT"] if vrrp else []
+
+
 def list_duties(status: Status | None) -> list[str]:
     """Return what clients still need of a director in standby. status None: the agent does not respond."""
     vrrp = status.get("vrrp") if status else None

@@ -12,6 +12,7 @@ from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import mysql, pgsql, redis
 from lvs_agent.checks.protocols.saslprep import prepare_password
 from lvs_agent.failure_kind import FailureKind
+from lvs_agent.position import BYTES, TRANSACTIONS, Position
 from lvs_agent.succession import Lineage
 
 END = Endpoint("192.0.2.1", 3306)
@@ -86,7 +87,21 @@ def encode_values(*values):
 
 
 TIMELINE_26 = Lineage("7/26", system="7", timeline=26)
+LSN, FORK = Position((("7", 0x1_0000_00A0),), BYTES, "1/A0"), Position((("7", 0x28),), BYTES, "0/28")
 POSTGRESQL = {
+    "promoted": (
+        True,
+        encode_values(b"7 primary 1A 1/A0 0/28"),
+        False,
+        TIMELINE_26._replace(position=LSN, inherited=FORK),
+    ),
+    "restarted": (True, encode_values(b"7 primary 1A 1/A0"), False, TIMELINE_26._replace(position=LSN)),
+    "a standby's position": (
+        False,
+        encode_values(b"7 standby 1a 1/A0"),
+        False,
+        Lineage(sources=("7/26",), position=LSN),
+    ),
     "a primary": (True, encode_values(b"7 primary 0000001A"), False, TIMELINE_26),
     "read-only": (True, encode_values(b"on", b"7 primary 0000001A"), True, TIMELINE_26),
     "a standby": (False, encode_values(b"on", b"7 standby 1a"), False, Lineage(sources=("7/26",))),
@@ -108,8 +123,21 @@ REDIS = {
     "promoted": ("role:master master_replid:b master_replid2:a total_net_repl_input_bytes:9", Lineage("b", parent="a")),
     "promoted, before Redis 7": ("role:master master_replid:b master_replid2:a", Lineage("b", parent="a")),
     "started from a replica's file": (
-        "role:master master_replid:b master_replid2:a total_net_repl_input_bytes:0",
+        "role:master master_replid:b master_replid2:a total_net_repl_input_bytes:0 | cmdstat_info:calls=2,usec=9",
         Lineage("b", parent=""),
+    ),
+    "promoted after such a start": (
+        "role:master master_replid:b master_replid2:a total_net_repl_input_bytes:0 | cmdstat_slaveof:calls=1,usec=9",
+        Lineage("b", parent="a"),
+    ),
+    "with offsets": (
+        "role:master master_replid:b master_replid2:a master_repl_offset:9 second_repl_offset:6",
+        Lineage(
+            "b",
+            parent="a",
+            position=Position((("b", 9),), BYTES, "offset 9"),
+            inherited=Position((("a", 5),), BYTES, "offset 5"),
+        ),
     ),
     "a replica": ("role:slave master_replid:a", Lineage(sources=("a",))),
     "a shard of Redis Cluster": ("role:master master_replid:a cluster_enabled:1", None),
@@ -119,8 +147,8 @@ REDIS = {
 @pytest.mark.parametrize("server", REDIS)
 def test_the_lineage_of_redis(server):
     fields, lineage = REDIS[server]
-    text = "".join(f"{field}\r\n" for field in fields.split()).encode()
-    outcome = converse(redis.RedisCheck(END), b"$%d\r\n%s\r\n" % (len(text), text))
+    texts = ["".join(f"{field}\r\n" for field in response.split()).encode() for response in fields.split("|")]
+    outcome = converse(redis.RedisCheck(END), *(b"$%d\r\n%s\r\n" % (len(text), text) for text in texts))
     assert (outcome.lineage, outcome.is_equal) == (lineage, "Cluster" in server)
 
 
@@ -180,11 +208,11 @@ SOURCES = {
     "a replica": ((MYSQL, encode_result(RUNNING, columns=NEW_COLUMNS)), Lineage("2", ("1",))),
     "a replica of MySQL 5.7": ((MYSQL, UNKNOWN, encode_result(RUNNING, columns=OLD_COLUMNS)), Lineage("2", ("1",))),
     "two sources, one dead": (
-        (MARIADB, encode_result(RUNNING, ("Connecting", "Yes", "3"), columns=OLD_COLUMNS)),
-        Lineage("2", ("1", "3")),
+        (MYSQL, encode_result(RUNNING, ("Connecting", "Yes", "3"), columns=NEW_COLUMNS)),
+        Lineage("2", ("1", "3"), is_connecting=True),
     ),
-    "stopped": ((MARIADB, encode_result(("Yes", "No", "1"), columns=OLD_COLUMNS)), Lineage("2", ("1",), True)),
-    "MariaDB without the grant": ((MARIADB, DENIED), Lineage("2", hides_sources=True)),
+    "stopped": ((MARIADB, DENIED, encode_result(("Yes", "No", "1"), columns=OLD_COLUMNS)), Lineage("2", ("1",), True)),
+    "MariaDB without the grant": ((MARIADB, DENIED, DENIED), Lineage("2", hides_sources=True)),
     "MySQL without the grant": ((MYSQL, DENIED, UNKNOWN), Lineage("2", hides_sources=True)),
 }
 
@@ -196,6 +224,24 @@ def test_mysql_tells_its_sources_whatever_read_only_says(server, is_writable):
     check = mysql.MysqlCheck(END, "me", query="select 1", needs_quorum=True, asks_role=True)
     outcome = converse(check, *LOGGED_IN, *responses, ROW if is_writable else NO_ROW)
     assert (outcome.ok, outcome.lineage) == (is_writable, lineage)
+
+
+@pytest.mark.parametrize(
+    ("version", "gtids", "counters"),
+    [
+        ("8.4.2", "", {}),
+        ("8.4.2", "aa-1:1-5:7,\nbb-2:3", {"aa-1": 7, "bb-2": 3}),
+        ("8.4.2", "aa-1:1-5:tag:1-2", {"aa-1": 5, "aa-1:tag": 2}),
+        ("10.11.6-MariaDB", "", {}),
+        ("10.11.6-MariaDB", "0-1-100,1-2-7,0-2-99", {"0": 100, "1": 7}),
+    ],
+)
+def test_the_position_of_mysql_needs_no_grant(version, gtids, counters):
+    settings = encode_result(("version", version), ("gtid_mode", "ON"))
+    refusals = [DENIED] * (1 if "MariaDB" in version else 2)
+    check = mysql.MysqlCheck(END, "me", query="select 1", needs_quorum=True, asks_role=True)
+    outcome = converse(check, *LOGGED_IN, settings, encode_result((gtids,), columns=("gtids",)), *refusals, ROW)
+    assert (dict(outcome.lineage.position.counters), outcome.lineage.position.unit) == (counters, TRANSACTIONS)
 
 
 @pytest.mark.parametrize(

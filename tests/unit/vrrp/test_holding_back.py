@@ -259,6 +259,9 @@ def expect_priority(reasons) -> int:
     """As docs/internals/mastership.md says it."""
     if Reason.TAKEOVER in reasons:
         return 1 if Reason.STOPPING in reasons else 254
+    if Reason.LATER_ELECTION in reasons and reasons <= {Reason.LATER_ELECTION, Reason.SERVES_LESS}:
+        return 253 - (Reason.SERVES_LESS in reasons)
+    reasons = reasons - {Reason.LATER_ELECTION}
     if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
         return 201
     others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}

@@ -8,16 +8,18 @@ the quorum, which answers a query without a table but commits no write.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Generator
 from typing import NamedTuple, Optional
 
+from ...position import TRANSACTIONS, Position, make_position
 from ...succession import Lineage
 
 Rows = Optional[list[dict[str, str]]]
 """The result of a query, with the names of its columns in lower case; None after an error."""
 
 SETTINGS = (
-    "show variables where variable_name in ('server_id', 'version', 'wsrep_on', 'wsrep_provider',"
+    "show variables where variable_name in ('server_id', 'version', 'gtid_mode', 'wsrep_on', 'wsrep_provider',"
     " 'wsrep_reject_queries', 'group_replication_group_name', 'group_replication_single_primary_mode')"
 )
 """Unlike a SELECT, this needs no privilege, and works where the variables do not exist."""
@@ -30,6 +32,11 @@ GROUP_MAJORITY = "select group_replication_get_write_concurrency()"
 """It needs no privilege, and fails unless the member is online with a majority. MySQL 5.7 lacks it."""
 MARIADB_SOURCES, MYSQL_SOURCES = ("show all slaves status",), ("show replica status", "show slave status")
 """MySQL has the first spelling since 8.0.22, and the second until 8.3."""
+MARIADB_GTIDS = "select concat_ws(',', @@global.gtid_binlog_pos, nullif(@@global.gtid_slave_pos, '')) as gtids"
+MYSQL_GTIDS = "select @@global.gtid_executed as gtids"
+"""They need no privilege. SHOW VARIABLES would cut a long value."""
+_MARIADB_GTID = re.compile(r"(\d{1,10})-\d{1,10}-(\d{1,20})", re.ASCII)
+_MYSQL_INTERVAL = re.compile(r"(?:\d{1,20}-)?(\d{1,20})", re.ASCII)
 
 
 class Node(NamedTuple):
@@ -61,11 +68,36 @@ def examine_node(*, asks_role: bool) -> Generator[str, Rows, Node]:
         return Node(fault and f"Group Replication: the member {fault}", is_equal=is_equal)
     if not asks_role:
         return Node()
-    name = settings.get("server_id", "")
-    for query in MARIADB_SOURCES if "MariaDB" in settings.get("version", "") else MYSQL_SOURCES:
+    name, is_mariadb = settings.get("server_id", ""), "MariaDB" in settings.get("version", "")
+    position = None
+    has_gtids = is_mariadb or settings.get("gtid_mode") == "ON"
+    if has_gtids and (rows := (yield MARIADB_GTIDS if is_mariadb else MYSQL_GTIDS)):
+        position = (_read_mariadb_gtids if is_mariadb else _read_mysql_gtids)(rows[0].get("gtids", ""))
+    for query in MARIADB_SOURCES if is_mariadb else MYSQL_SOURCES:
         if (channels := (yield query)) is not None:
-            return _judge_channels(name, channels)
-    return Node(lineage=Lineage(name, hides_sources=True))
+            return _judge_channels(Lineage(name, position=position), channels)
+    return Node(lineage=Lineage(name, hides_sources=True, position=position))
+
+
+def _read_mariadb_gtids(text: str) -> Position:
+    """Each is domain-server-sequence. A replica without log_slave_updates has its source's only in gtid_slave_pos."""
+    gtids = sorted(_MARIADB_GTID.finditer(text), key=lambda gtid: int(gtid[2]))
+    latest = {gtid[1]: gtid for gtid in gtids}
+    counters = ((domain, int(gtid[2])) for domain, gtid in latest.items())
+    return make_position(counters, TRANSACTIONS, ",".join(latest[domain][0] for domain in sorted(latest)))
+
+
+def _read_mysql_gtids(text: str) -> Position:
+    """Each is a UUID with intervals, as in uuid:1-5:7. Since MySQL 8.3, a tag may stand before some of them."""
+    text, counters = "".join(text.split()), []
+    for uuid, *parts in (gtids.split(":") for gtids in text.split(",")):
+        stream = uuid
+        for part in parts:
+            if interval := _MYSQL_INTERVAL.fullmatch(part):
+                counters.append((stream[:80], int(interval[1])))
+            else:
+                stream = f"{uuid}:{part}"
+    return make_position(counters, TRANSACTIONS, text)
 
 
 def _index(rows: Rows) -> dict[str, str]:
@@ -91,7 +123,7 @@ def _find_member_fault(members: list[dict[str, str]]) -> str:
     return "" if 2 * reachable > len(states) else f"has no quorum, it reaches {reachable} of {len(states)}"
 
 
-def _judge_channels(name: str, channels: list[dict[str, str]]) -> Node:
+def _judge_channels(lineage: Lineage, channels: list[dict[str, str]]) -> Node:
     """A replica whose threads are stopped, as for a backup, is still one. Only RESET REPLICA ALL ends that.
 
     The ID of a source is 0 until the replica has reached it once since its start.
@@ -99,7 +131,9 @@ def _judge_channels(name: str, channels: list[dict[str, str]]) -> Node:
     rows = [{_modernise(column): value for column, value in row.items()} for row in channels]
     sources = tuple(sorted({row.get("source_server_id", "0") for row in rows}))
     is_stopped = any("No" in (row.get("replica_io_running"), row.get("replica_sql_running")) for row in rows)
-    return Node(remark="it replicates from another server" if rows else "", lineage=Lineage(name, sources, is_stopped))
+    is_connecting = any(row.get("replica_io_running") not in ("Yes", "No") for row in rows)
+    lineage = lineage._replace(sources=sources, is_stopped=is_stopped, is_connecting=is_connecting)
+    return Node(remark="it replicates from another server" if rows else "", lineage=lineage)
 
 
 def _modernise(column: str) -> str:

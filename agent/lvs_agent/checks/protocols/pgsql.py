@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ...failure_kind import FailureKind
+from ...position import BYTES, Position
 from ...succession import Lineage
 from ...system import md5
 from ...text import octets
@@ -115,14 +116,18 @@ _UNFIT = (b"57", b"58", b"XX")
 ROLE_QUERY = (
     "select setting from pg_catalog.pg_settings where name = 'default_transaction_read_only' and setting = 'on'"
     " and source !~ 'user|database';"
-    " select system_identifier || case when pg_is_in_recovery()"
-    " then ' standby ' || to_hex((pg_control_checkpoint()).timeline_id)"
-    " else ' primary ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) end from pg_control_system()"
+    " select concat_ws(' ', system_identifier, case when pg_is_in_recovery()"
+    " then concat_ws(' ', 'standby', to_hex((pg_control_checkpoint()).timeline_id),"
+    " greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()))"
+    " else concat_ws(' ', 'primary', left(pg_walfile_name(pg_current_wal_lsn()), 8),"
+    " pg_current_wal_flush_lsn(), pg_last_wal_replay_lsn()) end) from pg_control_system()"
 )
 """A read-only account or database of the check says nothing about the server. The name of the present WAL file begins
-with the timeline, which the control file gets only at the next checkpoint. No privilege is needed."""
+with the timeline, which the control file gets only at the next checkpoint. A standby gets only what is flushed, and
+replays all that it has before a promotion. The end of that replay stays until a restart. No privilege is needed."""
 _READ_ONLY = b"on"
-_TIMELINE = re.compile(rb"(-?\d{1,20}) (primary|standby) ([0-9A-Fa-f]{1,8})")
+_LSN = r"[0-9A-F]{1,8}/[0-9A-F]{1,8}"
+_ROLE_ROW = re.compile(rf"(-?\d{{1,20}}) (primary|standby) ([0-9A-Fa-f]{{1,8}})(?: ({_LSN}))?(?: ({_LSN}))?", re.ASCII)
 _GIVES_ROW = Outcome(True, "the query gives a row")
 
 
@@ -130,7 +135,7 @@ _GIVES_ROW = Outcome(True, "the query gives a row")
 class PgsqlCheck(TlsCheck):
     """One PGSQL_CHECK. login: None checks only whether PostgreSQL answers; query: must return at least one row.
 
-    asks_role: after that query, it asks whether the server is read-only by its configuration, and for its timeline.
+    asks_role: after that query, it asks whether the server is configured as read-only, and how far its data goes.
     hides_password: the password itself goes only inside TLS.
     """
 
@@ -323,13 +328,22 @@ def _add_role(outcome: Outcome, value: bytes) -> Outcome:
     """Return the outcome of the user's query with a row of ROLE_QUERY."""
     if value == _READ_ONLY and outcome.ok:
         return outcome._replace(text="the query gives a row, but the server is read-only", is_read_only=True)
-    match = _TIMELINE.fullmatch(value)
-    if match is None or outcome.ok is (match[2] == b"standby"):  # the user's query may ask for a standby
+    match = _ROLE_ROW.fullmatch(value.decode("latin-1"))
+    if match is None or outcome.ok is (match[2] == "standby"):  # the user's query may ask for a standby
         return outcome
-    system, timeline = match[1].decode(), int(match[3], 16)
-    name = f"{system}/{timeline}"
-    lineage = Lineage(name, system=system, timeline=timeline) if outcome.ok else Lineage(sources=(name,))
+    system, timeline = match[1], int(match[3], 16)
+    name, position, replayed = f"{system}/{timeline}", _read_lsn(system, match[4]), _read_lsn(system, match[5])
+    if not outcome.ok:
+        return outcome._replace(lineage=Lineage(sources=(name,), position=position))
+    lineage = Lineage(name, system=system, timeline=timeline, position=position, inherited=replayed)
     return outcome._replace(lineage=lineage)
+
+
+def _read_lsn(system: str, text: str | None) -> Position | None:
+    if text is None:
+        return None
+    high, low = (int(half, 16) for half in text.split("/"))
+    return Position(((system, high << 32 | low),), BYTES, text)
 
 
 def _normalise(passwd: str) -> str:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ...failure_kind import FailureKind
+from ...position import BYTES, Position
 from ...succession import Lineage
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
@@ -22,7 +23,8 @@ if TYPE_CHECKING:
 
 _QUESTION = b"INFO\r\n"
 """As Sentinel asks. Before Redis 7, INFO takes only one section."""
-_FIELD = re.compile(r"^(\w+):(\w+)\r$", re.MULTILINE | re.ASCII)
+_COMMANDS_QUESTION = b"INFO commandstats\r\n"
+_FIELD = re.compile(r"^(\w+):(\w+)(?:=.*)?\r$", re.MULTILINE | re.ASCII)
 
 
 @dataclass(frozen=True)
@@ -47,13 +49,15 @@ def _quote(word: str) -> bytes:
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_is_last", "_is_logging_in", "_login", "_password")
+    __slots__ = ("_buffer", "_fields", "_is_last", "_is_logging_in", "_login", "_password")
     END_KIND = FailureKind.REFUSED
 
     def __init__(self, login: str | None, password: str | None, *, is_last: bool) -> None:
         self._login, self._password, self._is_last = login, password, is_last
         self._is_logging_in = login is not None or password is not None
         self._buffer = b""
+        self._fields: dict[str, str] = {}
+        """Those of the first response, while a second one is awaited."""
 
     @property
     def stays_open(self) -> bool:
@@ -87,7 +91,12 @@ class _Session(Conversation):
             return b"", self._explain(line)
         if len(rest) < int(line[1:]) + len(end):
             return b"", None
-        return b"", _judge_role(rest)
+        first, self._fields, self._buffer = self._fields, {}, b""
+        fields = {**first, **dict(_FIELD.findall(rest.decode("latin-1")))}
+        if not first and _may_be_promoted(fields):
+            self._fields = fields
+            return _COMMANDS_QUESTION, None
+        return b"", _judge_role(fields)
 
     def ended(self) -> Outcome:
         """The server has closed the connection, as it does if it expects TLS."""
@@ -106,23 +115,46 @@ class _Session(Conversation):
         return Outcome(False, f"{step}: {excerpt[1:]}", kind=FailureKind.NOT_ASKED)
 
 
-def _judge_role(information: bytes) -> Outcome:
-    fields = dict(_FIELD.findall(information.decode("latin-1")))
-    name = fields.get("master_replid")
+def _judge_role(fields: dict[str, str]) -> Outcome:
     if "role" not in fields:
         return Outcome(False, "INFO names no role")
-    if fields["role"] not in ("master", "primary"):
-        lineage = Lineage(sources=(name,)) if name else None
+    name = fields.get("master_replid", "")
+    position = _read_offset(name, fields.get("master_repl_offset", ""))
+    if not _is_primary(fields):
+        lineage = Lineage(sources=(name,), position=position) if name else None
         return Outcome(False, "it is a replica", kind=FailureKind.STANDBY, lineage=lineage)
     if fields.get("cluster_enabled") == "1":  # each shard has a primary, and sends a client to the right one
         return Outcome(True, "it is a primary of Redis Cluster", is_equal=True)
-    return Outcome(True, "it is the primary", lineage=Lineage(name, parent=_find_parent(fields)) if name else None)
+    former = _get_former_name(fields)
+    inherited = _read_offset(former, fields.get("second_repl_offset", ""), is_next=True)
+    lineage = Lineage(name, parent=former if _was_replica(fields) else "", position=position, inherited=inherited)
+    return Outcome(True, "it is the primary", lineage=lineage if name else None)
 
 
-def _find_parent(fields: dict[str, str]) -> str:
-    """A promotion moves the replication ID to master_replid2. Since Redis 7, so does a start from a replica's file.
+def _read_offset(name: str, offset: str, *, is_next: bool = False) -> Position | None:
+    """is_next: the offset is that of the first byte that the server does not have under this name."""
+    if not name or not re.fullmatch(r"\d{1,20}", offset):
+        return None
+    count = int(offset) - is_next
+    return Position(((name, count),), BYTES, f"offset {count}")
 
-    A replica that has only lost its `replicaof` by a restart is no successor, and has received nothing since then.
-    """
-    parent = fields.get("master_replid2", "")
-    return parent if parent.strip("0") and fields.get("total_net_repl_input_bytes") != "0" else ""
+
+def _is_primary(fields: dict[str, str]) -> bool:
+    return fields.get("role") in ("master", "primary")
+
+
+def _get_former_name(fields: dict[str, str]) -> str:
+    """A promotion moves the replication ID to master_replid2. Since Redis 7, so does a start from a file."""
+    name = fields.get("master_replid2", "")
+    return name if name.strip("0") else ""
+
+
+def _was_replica(fields: dict[str, str]) -> bool:
+    """Return whether this process has been a replica. One that has only lost its `replicaof` by a restart has not."""
+    was_told = "cmdstat_replicaof" in fields or "cmdstat_slaveof" in fields
+    return was_told or fields.get("total_net_repl_input_bytes") != "0"
+
+
+def _may_be_promoted(fields: dict[str, str]) -> bool:
+    """A replica that has started after its primary's death has received nothing. Only its commands show a promotion."""
+    return _is_primary(fields) and bool(_get_former_name(fields)) and not _was_replica(fields)

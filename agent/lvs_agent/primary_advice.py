@@ -1,0 +1,82 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The problems of `one_primary` in words, for services and floating IPs. Pure.
+
+Only the operator knows which of two databases is right. So a message shows both positions, and no remedy overwrites a
+server or stops it.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from .problem import Finding, make_finding
+from .succession import Lineage, Record, Standing
+
+REPLICA_REMEDY = "promote it. If it is half of a pair, write `same_data: true`"
+_GRANT_REMEDY = (
+    "grant the check's account REPLICATION CLIENT (MariaDB: SLAVE MONITOR), or write `same_data: true` if the servers"
+    " replicate from each other"
+)
+
+
+class Party(NamedTuple):
+    """A server in a message. command: the words that tell an operator how to make it the primary."""
+
+    name: str
+    lineage: Lineage | None
+    command: str = ""
+
+
+def compare_positions(one: Party, other: Party) -> str:
+    """Return a sentence with both positions that says who has more, or '' if one of them is not known."""
+    first, second = (party.lineage and party.lineage.position for party in (one, other))
+    if not first or not second:
+        return ""
+    positions = f". The position of {one.name} is {first.text}, and that of {other.name} is {second.text}"
+    if len({party.lineage.system for party in (one, other) if party.lineage and party.lineage.system}) > 1:
+        return f"{positions}, in another database system"
+    if first.total == second.total:
+        return f"{positions}, so they have equally much"
+    richer = one if first.total > second.total else other
+    return f"{positions}, so {richer.name} has more, by {abs(first.total - second.total):,} {first.unit}"
+
+
+def report_rival(subject: str, rival: Party, primary: Party) -> Finding:
+    """Report a server that accepts writes beside the primary."""
+    cause = f"{subject}: {primary.name} is the primary and has the clients, but {rival.name} accepts writes too"
+    remedy = (
+        f"keep the data of both until you know which is right. To send the clients to {rival.name}, {rival.command}."
+        " The problem ends when one is a replica of the other"
+    )
+    return make_finding("two-primaries", subject, cause + compare_positions(rival, primary), remedy)
+
+
+def report_vacancy(subject: str, claimant: Party, standing: Standing, record: Record) -> Finding:
+    """Report that clients are refused although a server accepts writes."""
+    fault = "may be a replica of a server that the file prefers" if standing.may_serve else standing.value
+    positions = compare_positions(claimant, Party("the last primary", record.lineage))
+    step = REPLICA_REMEDY if standing is Standing.REPLICA else claimant.command
+    remedy = f"if {claimant.name} has the right data, {step}. Otherwise start or promote a server that has it"
+    cause = f"{subject}: {claimant.name} accepts writes, but {fault}{positions}"
+    return make_finding("primary-unknown", subject, cause, remedy)
+
+
+def report_untold(subject: str, names: str) -> Finding:
+    """Report servers on which the check's account lacks its grant."""
+    cause = f"{subject}: {names} {Standing.UNTOLD.value}, so writes will not move there by themselves"
+    return make_finding("role-unchecked", subject, cause, _GRANT_REMEDY)
+
+
+def report_lag(subject: str, replica: Party, record: Record) -> Finding:
+    """Report a replica that does not keep up."""
+    positions = compare_positions(replica, Party("the primary", record.lineage))
+    cause = f"{subject}: {replica.name} does not keep up, so there can be no failover to it without a loss{positions}"
+    return make_finding("replica-behind", subject, cause)
+
+
+def report_loss(subject: str, name: str, record: Record) -> Finding:
+    """Report what a new primary lacked."""
+    amount = f"{record.missing:,} {record.position.unit if record.position else 'writes'}"
+    cause = f"{subject}: {name} has become the primary without at least {amount} that the last primary had"
+    return make_finding("writes-missing", subject, cause)

@@ -1,0 +1,91 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The elections of `one_primary` as JSON's values, for the disk and the peer link. Pure.
+
+Earlier versions need each key that is read without a default here, and ignore the others.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .position import Position, make_position
+from .succession import HostReport, Lineage, Record, Witness
+
+
+def dump_record(record: Record) -> dict[str, Any]:
+    """Return it as JSON's values."""
+    return {
+        **record._asdict(),
+        "lineage": _dump_lineage(record.lineage),
+        "former": _dump_lineage(record.former),
+        "stale": sorted(record.stale),
+        "rejected": " ".join(sorted(record.rejected)),
+        "settled": _dump_position(record.settled),
+    }
+
+
+def load_record(document: Any) -> Record:
+    """Reverse `dump_record`, and ignore the keys of later versions. Raises TypeError, ValueError, LookupError."""
+    return Record(
+        str(document["primary"]),
+        int(document["term"]),
+        _load_lineage(document["lineage"]),
+        _load_lineage(document["former"]),
+        frozenset(map(str, document["stale"])),
+        frozenset(str(document["rejected"]).split()),
+        _load_position(document.get("settled")),
+        int(document.get("copies", 0)),
+        int(document.get("missing", 0)),
+    )
+
+
+def dump_report(report: HostReport) -> dict[str, Any]:
+    """As `dump_record`."""
+    witness = report.witness and {**report.witness._asdict(), "lineage": _dump_lineage(report.witness.lineage)}
+    return {"record": dump_record(report.record), "witness": witness, "has_peer": report.has_peer}
+
+
+def load_report(document: Any) -> HostReport:
+    """As `load_record`."""
+    witness = None
+    if (row := document["witness"]) is not None:
+        flags = (bool(row[key]) for key in ("is_equal", "is_promoted", "is_unasked"))
+        witness = Witness(bool(row["claims"]), _load_lineage(row["lineage"]), *flags)
+        witness = witness._replace(is_read_only=bool(row.get("is_read_only")))
+    return HostReport(load_record(document["record"]), witness, bool(document["has_peer"]))
+
+
+def _dump_lineage(lineage: Lineage | None) -> dict[str, Any] | None:
+    if lineage is None:
+        return None
+    positions = {"position": _dump_position(lineage.position), "inherited": _dump_position(lineage.inherited)}
+    return {**lineage._asdict(), **positions, "sources": list(lineage.sources)}
+
+
+def _load_lineage(document: Any) -> Lineage | None:
+    if document is None:
+        return None
+    return Lineage(
+        str(document["name"]),
+        tuple(map(str, document["sources"])),
+        bool(document["is_stopped"]),
+        bool(document["hides_sources"]),
+        None if document["parent"] is None else str(document["parent"]),
+        str(document["system"]),
+        int(document["timeline"]),
+        _load_position(document.get("position")),
+        _load_position(document.get("inherited")),
+        bool(document.get("is_connecting")),
+    )
+
+
+def _dump_position(position: Position | None) -> dict[str, Any] | None:
+    return None if position is None else {**position._asdict(), "counters": dict(position.counters)}
+
+
+def _load_position(document: Any) -> Position | None:
+    if document is None:
+        return None
+    counters = ((str(stream), int(count)) for stream, count in dict(document["counters"]).items())
+    return make_position(counters, str(document["unit"]), str(document["text"]))

@@ -1,0 +1,13 @@
+bugfixes:
+  - one_primary - The checks of PostgreSQL, MySQL, MariaDB and Redis read how far each server's data goes. A restored backup, a promoted standby
+    whose replication had stopped, a primary that returns empty, and half of a pair that did not keep up get no writes any more.
+  - one_primary - When a partition heals, the director that knows the new primary keeps the VIP.
+  - one_primary - A Redis replica that has restarted is followed when Sentinel promotes it, and so is a PostgreSQL standby that reuses a rejected timeline.
+  - one_primary - ``two-primaries`` and ``primary-unknown`` show both positions, and never advise overwriting a server.
+minor_changes:
+  - one_primary - ``status`` warns with ``replica-behind`` while a replica does not keep up, and with ``writes-missing`` if a new primary lacked writes.
+breaking_changes:
+  - one_primary - ``lvs-agent takeover`` makes a host's writable database the primary even beside a working master. If a script of yours runs it, let the
+    script first make sure that the host is not in FAULT. The plays do so.
+  - one_primary - After a restore of the primary to an earlier time, run ``lvs-agent elect`` or ``lvs-agent takeover``. After ``pg_upgrade``, do so if
+    clients are to be served before all standbys are upgraded.

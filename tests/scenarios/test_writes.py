@@ -1,0 +1,174 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`one_primary` with databases that tell their positions. In each test, a lost row raises an error (writes/)."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from lvs_agent import succession_json
+
+from .writes import histories
+from .writes.databases import KINDS, Mysql
+from .writes.histories import History
+
+WITH_PROMOTION = ["PostgreSQL", "Redis", "MySQL"]
+both_ways = pytest.mark.parametrize("is_floating", [False, True], ids=["service", "floating"])
+
+
+def begin(kind, is_floating):
+    return histories.begin(History(kind, is_floating, 2, ()), has_agents=True)
+
+
+def play(world, *events):
+    """Each is a verb, the number of its server, and the seconds that follow. Return the number of the writer."""
+    for verb, number, seconds in events:
+        world.apply(verb, number - 1)
+        world.run(seconds)
+    return world.writer.number if world.is_served else None
+
+
+def read_problems(world):
+    """Return the texts and remedies of each code."""
+    rows = (row for director in world.directors.site.directors for row in director.read_status()["problems"])
+    problems = {}
+    for row in rows:
+        problems[row["code"]] = f"{problems.get(row['code'], '')}{row['text']}; {row['remedy']}\n"
+    return problems
+
+
+def overrule(world, number):
+    world.promoted[world.databases[number - 1]] = -10
+    assert world.directors.overrule(number - 1)
+    world.run(5)
+    return play(world)
+
+
+@both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+def test_a_restored_backup_gets_no_writes_until_an_operator_says_so(kind, is_floating):
+    with begin(kind, is_floating) as world:
+        assert play(world, ("restore", 2, 12)) == 1
+        advice = read_problems(world)["two-primaries"]
+        assert ("192.0.2.1 has more" if is_floating else "[10.1.0.11]:tcp:5432 has more") in advice
+        assert "keep the data of both" in advice
+        assert play(world, ("restart", 1, 8), ("stop", 1, 0), ("power cut", 1, 15)) == 1
+        assert play(world, ("stop", 1, 20)) is None
+        assert play(world, ("start", 1, 8)) == 1
+        assert overrule(world, 2) == 2
+
+
+@both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+def test_a_standby_without_replication_is_reported_and_its_promotion_moves_nobody(kind, is_floating):
+    with begin(kind, is_floating) as world:
+        assert read_problems(world) == {}
+        assert play(world, ("break", 2, 15)) == 1
+        assert "no failover" in read_problems(world)["replica-behind"]
+        assert play(world, ("promote", 2, 8), ("restart", 1, 8)) == 1
+
+
+@both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+@pytest.mark.parametrize("fault", ["mend", "break"])
+def test_a_promotion_after_a_crash_is_followed_and_its_loss_is_told(kind, is_floating, fault):
+    with begin(kind, is_floating) as world:
+        play(world, (fault, 2, 10), ("break", 1, 0), ("crash", 1, 2), ("restart", 2, 3))
+        assert play(world, ("promote", 2, 4)) == 2
+        assert fault == "mend" or "without at least" in read_problems(world)["writes-missing"]
+        assert play(world, ("start", 1, 8)) == 2
+
+
+@both_ways
+@pytest.mark.parametrize("kind", ["PostgreSQL", "Redis"])
+def test_a_switchover_that_begins_with_the_promotion_is_followed_at_once(kind, is_floating):
+    with begin(kind, is_floating) as world:
+        assert play(world, ("promote", 2, 2)) == 2
+        assert world.written_at == world.now
+
+
+@both_ways
+@pytest.mark.parametrize("kind", ["PostgreSQL", "MySQL"])
+@pytest.mark.parametrize("is_away", [False, True], ids=["standby runs", "standby is down"])
+def test_an_empty_primary_gets_no_writes_and_the_standby_may_be_promoted(kind, is_floating, is_away):
+    with begin(kind, is_floating) as world:
+        assert play(world, ("stop" if is_away else "mend", 2, 5), ("wipe", 1, 10)) is None
+        assert "has lost writes" in read_problems(world)["primary-unknown"]
+        assert play(world, ("start", 2, 3), ("promote", 2, 5)) == 2
+
+
+@both_ways
+def test_a_deliberate_restore_needs_one_command_and_the_next_promotion_none(is_floating):
+    with begin("PostgreSQL", is_floating) as world:
+        assert play(world, ("restore", 1, 10)) is None
+        assert overrule(world, 1) == 1
+        assert play(world, ("rejoin", 2, 5), ("crash", 1, 2), ("promote", 2, 4)) == 2
+
+
+@both_ways
+def test_a_promotion_may_reuse_the_timeline_of_a_rejected_backup(is_floating):
+    with begin("PostgreSQL", is_floating) as world:
+        assert play(world, ("restore", 2, 8), ("rejoin", 2, 5), ("crash", 1, 2), ("promote", 2, 4)) == 2
+
+
+@both_ways
+def test_pg_upgrade_ends_with_clients_served(is_floating):
+    with begin("PostgreSQL", is_floating) as world:
+        play(world, ("stop", 1, 1), ("stop", 2, 20))
+        first, second = world.databases
+        first.create()
+        second.join(first)
+        world.run(5)
+        assert play(world) == 1
+
+
+@both_ways
+@pytest.mark.parametrize("has_gtids", [True, False], ids=["GTIDs", "no GTIDs"])
+def test_half_of_a_pair_follows_only_if_it_was_keeping_up(is_floating, has_gtids, monkeypatch):
+    def tell_no_position(database, tell=Mysql.tell):
+        return (outcome := tell(database))._replace(lineage=outcome.lineage._replace(position=None))
+
+    if not has_gtids:
+        monkeypatch.setattr(KINDS["MySQL pair"], "tell", tell_no_position)
+    with begin("MySQL pair", is_floating) as world:
+        first, other = world.writer.number, 3 - world.writer.number
+        assert play(world, ("break", other, 15)) == first
+        assert "replica-behind" in read_problems(world)
+        assert play(world, ("restart", first, 5), ("mend", other, 5)) == first
+        assert read_problems(world) == {}
+        assert play(world, ("crash", first, 4)) == other
+
+
+@both_ways
+@pytest.mark.parametrize("kind", KINDS)
+def test_after_a_partition_the_later_election_wins_before_any_write(kind, is_floating):
+    with begin(kind, is_floating) as world:
+        play(world, ("partition", 1, 5))
+        assert play(world, ("mend" if KINDS[kind].is_pair else "promote", 2, 20)) == 2
+        assert play(world, ("break", 1, 0), ("heal", 1, 10)) == 2
+
+
+@both_ways
+def test_the_disk_gets_each_election_at_once_and_a_position_every_ten_seconds(is_floating):
+    with begin("PostgreSQL", is_floating) as world:
+        path, texts = Path(world.directors.site.directors[0].disk) / "primaries.json", set()
+        for _second in range(30):
+            world.run(1)
+            texts.add(path.read_text())
+        assert len(texts) in (3, 4)
+        play(world, ("promote", 2, 3))
+        document = json.loads(path.read_text())
+        (row,) = [*document["services"].values(), *(one["record"] for one in document["instances"].values())]
+        assert succession_json.load_record(row).term == 2
+
+
+@pytest.mark.parametrize("first", range(0, 200, 50))
+def test_generated_histories_of_the_elections(first):
+    faults = {seed: histories.find_fault(histories.generate(seed)) for seed in range(first, first + 50)}
+    assert {seed: fault for seed, fault in faults.items() if fault} == {}
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_generated_histories_of_whole_agents(seed):
+    histories.play(histories.generate(seed, count=2), has_agents=True)
