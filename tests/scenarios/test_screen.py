@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.behaviour.scre
 from .cluster.shortcuts import take_shortcuts
 from .sites import boundary
 from .sites.clients import WEBSOCKET
+from .sites.networks import Host
 from .sites.runs import WARM_UP, Run
 from .sites.schedule import Fault, Schedule
 from .sites.sites import BALANCED, FLOATING, SERVERS, Site
@@ -90,7 +91,9 @@ def test_a_floating_ip_stays(fault, duration, sentence):
     assert (run.moves, run.list_broken()) == ([], [])
 
 
-def test_overload_moves_it_once_and_resets_nobody():
+def test_overload_moves_it_once_and_resets_nobody(monkeypatch):
+    # A full proxy goes on serving its WebSockets, which the tracker reads from the kernel's sockets.
+    monkeypatch.setattr(Host, "responds_to_clients", lambda host: host.application.is_working)
     read(PROXY, "as under overload, the VIP stays there")
     read(PROXY, "Slowness alone resets nobody")
     run = WatchedRun(PROXY, "fill_up", 40).record()
