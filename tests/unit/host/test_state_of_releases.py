@@ -1,10 +1,11 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What version 1.4 has stored on the hosts of a cluster (tests/vectors/state) opens whole."""
+"""What versions 1.4 and 1.5 have stored on the hosts of a cluster (tests/vectors/state) opens whole."""
 
 from __future__ import annotations
 
 import math
+import re
 import shutil
 from pathlib import Path
 
@@ -18,19 +19,30 @@ from lvs_agent.control import mastership_requests
 from lvs_agent.ipc import handover_file
 
 DRAINED, WEIGHTED = Key(DRAIN, "192.168.140.139"), Key(WEIGHT, "192.168.140.137")
+DRAINED_SINCE = {"1.4": 1799215022.1192143, "1.5": 1799492052.7462747}
+CHILDREN = {
+    "1.4": {"checker": (849, 6192), "peers": (850, 6232), "vrrp": (852, 6360)},
+    "1.5": {"checker": (856, 2425), "peers": (857, 2435), "vrrp": (859, 2476)},
+}
+"""The pid and the start time of each process on d2."""
+
+
+@pytest.fixture(params=["1.4", "1.5"])
+def release(request):
+    return request.param
 
 
 @pytest.fixture
-def hosts(tmp_path, monkeypatch):
-    shutil.copytree(Path(__file__).parents[2] / "vectors/state/1.4", tmp_path, dirs_exist_ok=True)
+def hosts(release, tmp_path, monkeypatch):
+    shutil.copytree(Path(__file__).parents[2] / "vectors/state" / release, tmp_path, dirs_exist_ok=True)
     monkeypatch.setattr(history_io, "STORE", str(tmp_path / "d2/var/lib/lvs-cluster/confirmed"))
     return tmp_path
 
 
 @pytest.mark.parametrize("host", ["d1", "d2"])
-def test_the_drain_and_the_weight_go_on(hosts, host):
+def test_the_drain_and_the_weight_go_on(release, hosts, host):
     store = ledger_io.Store(str(hosts / host / "var/lib/lvs-agent"))
-    assert store.read().ledger.settings == {DRAINED: Period(1799215022.1192143), WEIGHTED: 7}
+    assert store.read().ledger.settings == {DRAINED: Period(DRAINED_SINCE[release]), WEIGHTED: 7}
     assert not any(file.damage for file in store.files)
 
 
@@ -42,8 +54,8 @@ def test_the_standby_goes_on(hosts):
 def test_both_revisions_are_known(hosts):
     history = history_io.read_history()
     assert history[0].id == (hosts / "d2/var/lib/lvs-cluster/revision").read_text().split()[0]
-    files = [Path(history_io.STORE, name).read_bytes() for name in ("current.conf", "previous.conf")]
-    assert [revision.data for revision in history if revision.engine == "agent"] == files
+    files = [revision.data for revision in history if revision.engine == "agent"]
+    assert [re.findall(rb"delay_loop (\d+)", file) for file in files] == [[b"2", b"2"], [b"3", b"3"]]
     assert not history_io.describe_damage()
 
 
@@ -53,10 +65,10 @@ def test_who_prepared_a_host_is_known(hosts):
     assert real_server.owners(server) == ["default"]
 
 
-def test_the_next_agent_finds_the_processes_that_serve(hosts, monkeypatch):
-    monkeypatch.setattr(handover_file, "start_time", {849: 6192, 850: 6232, 852: 6360}.get)
+def test_the_next_agent_finds_the_processes_that_serve(release, hosts, monkeypatch):
+    monkeypatch.setattr(handover_file, "start_time", dict(CHILDREN[release].values()).get)
     orphans = handover_file.read(str(hosts / "d2/run/lvs-agent/succession.json"), "")
-    assert {name: orphan.pid for name, orphan in orphans.items()} == {"checker": 849, "peers": 850, "vrrp": 852}
+    assert {name: (orphan.pid, orphan.born) for name, orphan in orphans.items()} == CHILDREN[release]
 
 
 def test_no_journal_is_left_from_which_a_rollback_would_restore_an_ended_drain(hosts):
