@@ -465,7 +465,7 @@ class Checker(CheckerHost):
 
 
 class Readiness(TypedDict):
-    """Whether a linked director serves, and whether it could. `host` and `page` are empty for one of 1.4."""
+    """Whether a linked director serves, and whether it could. `host` and `page` are empty until it has reported."""
 
     host: str
     page: str

@@ -124,7 +124,7 @@ def test_a_standby_between_idle_directors_takes_the_skew_time(busy):
     stand_by(busy, 0.7)
 
 
-def test_an_older_director_delays_a_standby_only_for_a_while(busy):
+def test_a_director_that_does_not_fetch_delays_a_standby_only_for_a_while(busy):
     with defects.ignore_requests_to_fetch():
         stand_by(busy, takeover.STANDBY_FETCH_TIMEOUT + 1)
         busy.run(takeover.MAX_SWITCH_DURATION + 1)

@@ -2,14 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `lvs-agent status` and the log tell of simulated directors, on either host."""
 
-import dataclasses
 
 import pytest
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.cli import status_text
 from lvs_agent.failure_kind import FailureKind
-from lvs_agent.peers_process import wire
 
 from . import linked_site as faults
 from . import test_best_host as floating
@@ -95,21 +93,6 @@ def test_a_master_of_one_vip_is_reported_if_it_cannot_take_over_another():
         site.run(2 * BOUND)
         assert "MASTER serves VIP_192.0.2.80; cannot take over" in read_directors(d2)[1]
         assert d2.list_problems() == ["no-backup"]
-
-
-def test_a_partner_that_tells_nothing_of_itself_is_judged_by_its_roles(monkeypatch):
-    encode = wire.encode
-
-    def encode_as_1_4(message):
-        is_report = isinstance(message, wire.Report)
-        return encode(dataclasses.replace(message, about=wire.About()) if is_report else message)
-
-    monkeypatch.setattr(wire, "encode", encode_as_1_4)
-    with start(TRACK, rest=APP) as site:
-        d1, d2 = site.directors
-        fail_application(d2)
-        site.run(2 * BOUND)
-        assert "192.0.2.2    BACKUP  cannot take over: it has a failing tracked object" in read_screen(d1)
 
 
 def test_a_silent_partner_is_not_said_to_be_ready():

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Computes what a returning director waits for before it takes over from a serving one. Pure.
 
-It does not wait for a director without a peer link, which runs keepalived, an older agent, or nothing. Silence on the
+It does not wait for a director without a peer link, which runs keepalived or nothing. Silence on the
 link does not prove that a master is gone, so its connections are awaited for a while. If its adverts stop too, VRRP
 takes over without a permission (hold.py).
 """

@@ -137,7 +137,7 @@ class Moves:
             return not (self._list_claimed() or self._finisher.is_resetting) and self._is_sent()
 
         has_partner = not self._claims.keys().isdisjoint(self._cluster.find_answering(self._loop.now()))
-        if has_partner and not is_done():  # an agent of version 1.3 claims nothing
+        if has_partner and not is_done():
             send(messages.MayYield())
             self._loop.run_until(is_done, MAX_HANDOVER_DURATION)
 

@@ -59,7 +59,7 @@ class Sharing:
         """The reports for the other directors, by shared address."""
         self.vrids: Mapping[str, int] = {}
         """By shared address."""
-        self._other_vrids: dict[str, tuple[Mapping[str, int] | None, float]] = {}
+        self._other_vrids: dict[str, tuple[Mapping[str, int], float]] = {}
         """By the address of the link: those of another director, and since when it reports them."""
         self._peers: tuple[str, ...] = ()
         self._others: dict[str, tuple[str, Mapping[str, ShareState]]] = {}
@@ -118,16 +118,13 @@ class Sharing:
             self._line.send(SharesReport(sent_at, frozenset(self.addresses)))
         self.addresses = {}
 
-    def on_reports(
-        self, peer: str, name: str, reports: Mapping[str, ShareState], vrids: Mapping[str, int] | None
-    ) -> None:
+    def on_reports(self, peer: str, name: str, reports: Mapping[str, ShareState], vrids: Mapping[str, int]) -> None:
         """Take another director's reports."""
         before = self._others.get(peer)
         if peer not in self._other_vrids or self._other_vrids[peer][0] != vrids:
             self._other_vrids[peer] = (vrids, self._loop.now())
-            if vrids is not None:
-                for key in self.addresses.keys() - vrids.keys():
-                    self.addresses[key].forget_claim(name)
+            for key in self.addresses.keys() - vrids.keys():
+                self.addresses[key].forget_claim(name)
         for key, report in reports.items():
             if key in self.addresses:
                 self.addresses[key].on_report(name, report)
@@ -208,8 +205,8 @@ class Sharing:
     def list_unshared(self) -> Iterator[tuple[str, str]]:
         """Each answering director with each shared address that its file does not share."""
         for peer in self._link.answering():
-            vrids, since = self._other_vrids.get(peer, (None, math.inf))
-            if vrids is not None and self._loop.now() - since > SILENCE:  # until then it may be stopping
+            vrids, since = self._other_vrids.get(peer, ({}, math.inf))
+            if self._loop.now() - since > SILENCE:  # until then it may be stopping
                 yield from ((peer, key) for key in self.vrids if key not in vrids)
 
     def _explain_trouble(self, key: str) -> str:
@@ -218,7 +215,8 @@ class Sharing:
         if one.error:
             return one.explain_trouble()
         for peer in self._link.answering():
-            vrid = (self._other_vrids.get(peer, (None, 0.0))[0] or {}).get(key, self.vrids[key])
+            vrids, _since = self._other_vrids.get(peer, ({}, math.inf))
+            vrid = vrids.get(key, self.vrids[key])
             if vrid != self.vrids[key]:
                 return f"the director {peer} has it with virtual_router_id {vrid}, this one with {self.vrids[key]}"
         return one.explain_trouble()

@@ -38,7 +38,7 @@ MAX_TROUBLE = 400
 
 
 class About(NamedTuple):
-    """What a director tells only for the status of the others. An agent of 1.4 sends none, and ignores it."""
+    """What a director tells only for the status of the others."""
 
     host: str = ""
     trouble: str = ""
@@ -53,7 +53,7 @@ class About(NamedTuple):
 class Report:
     """A director's state. name: its name in the weights. Reports take either of two connections, so one may overtake
     another: `sequence` counts those of one `process`. vrids: of all shared addresses that it runs, even if it takes no
-    part at present; None from an older agent. ability: None from one that does not compare its services.
+    part at present. ability: None from a director that does not compare its services.
     grants: by virtual router, the leases for the director that gets this report.
     """
 
@@ -62,7 +62,7 @@ class Report:
     shares: Mapping[str, ShareState] = field(default_factory=dict)
     process: str = ""
     sequence: int = 0
-    vrids: Mapping[str, int] | None = None
+    vrids: Mapping[str, int] = field(default_factory=dict)
     ability: Ability | None = None
     grants: Mapping[str, Terms] = field(default_factory=dict)
     about: About = field(default_factory=About)
@@ -196,7 +196,7 @@ class Primaries:
 
     primaries: Mapping[str, tuple[str, float]]
     records: Mapping[str, succession.Record] = field(default_factory=dict)
-    """By service. An agent of 1.4 sends none."""
+    """By service."""
     reports: Mapping[str, succession.HostReport] = field(default_factory=dict)
     """By instance."""
 
@@ -323,7 +323,6 @@ _SCHEMA = vol.Schema(
         "elections": {str: _load_with(succession_json.load_record)},
         "databases": {str: _load_with(succession_json.load_report)},
         "more": bool,
-        "judges": bool,
         "drain": vol.All(list, vol.ExactSequence([_COUNT, _TEXT, _PORT, _COUNT], msg="expected a drain")),
         "opinion": vol.All(list, vol.ExactSequence([_COUNT, str], msg="expected an opinion")),
         "sample": [
@@ -404,7 +403,7 @@ def _decode_report(fields: dict[str, Any]) -> Report:
         {address: ShareState(**share) for address, share in fields.get("shares", {}).items()},
         fields.get("process", ""),
         fields.get("sequence", 0),
-        fields.get("vrids"),
+        fields.get("vrids", {}),
         _decode_ability(**fields["ability"]) if "ability" in fields else None,
         grants,
         About(**fields.get("about", {})),
@@ -468,11 +467,9 @@ def encode(message: Message) -> bytes:
             address: {key: value for key, value in vars(share).items() if value is not None}
             for address, share in message.shares.items()
         }
-        fields = {"said": vars(message.state), "name": message.name, "shares": shares}
+        fields = {"said": vars(message.state), "name": message.name, "shares": shares, "vrids": message.vrids}
         fields = {**fields, "process": message.process, "sequence": message.sequence, "about": message.about._asdict()}
         fields.update({"sync_mac": message.sync_mac} if message.sync_mac else {})
-        if message.vrids is not None:
-            fields = {**fields, "vrids": message.vrids}
         if message.ability is not None:
             fields = {**fields, "ability": _encode_ability(message.ability, message.grants)}
     elif isinstance(message, (AskProof, Proof)):
@@ -495,8 +492,7 @@ def encode(message: Message) -> bytes:
     elif isinstance(message, (AskFetch, Fetched)):
         fields = {"fetch" if isinstance(message, AskFetch) else "fetched": message.number}
     elif isinstance(message, LedgerPart):
-        # Version 1.4 sends no AskDrain to a director that lacks `judges`.
-        fields = {"ledger": ledger.dump(message.ledger), "more": not message.is_last, "judges": True}
+        fields = {"ledger": ledger.dump(message.ledger), "more": not message.is_last}
     elif isinstance(message, (AskDrain, DrainOpinion)):
         fields = {"drain" if isinstance(message, AskDrain) else "opinion": list(vars(message).values())}
     elif isinstance(message, probing.Probing):

@@ -26,8 +26,6 @@ DRAIN, WEIGHT = "drain", "weight"
 ALL_PORTS = 0
 IMPORTED = 0
 """The version of what an agent without a ledger has stored. Every command is later."""
-_IMPORTED_DRAIN = "imported drain"
-"""The kind of such a drain in a message. Only version 1.4 sends it."""
 UNKNOWN_AUTHOR = 0
 """The author of all that version 1.1 has recorded."""
 MAX_AUTHORS = 16
@@ -281,8 +279,7 @@ def load(document: Any) -> Ledger:
     """Read what `dump` returns, without the kinds and fields that a later version adds. Raises ValueError."""
     try:
         records = {}
-        for word, address, port, version, serial, setting, *later in document["records"]:
-            kind = DRAIN if word == _IMPORTED_DRAIN else word
+        for kind, address, port, version, serial, setting, *later in document["records"]:
             if kind in (DRAIN, WEIGHT):
                 commands = _limit_commands(_load_command(kind, row) for row in later[0]) if later else ()
                 record = Record(load_integer(version), load_setting(kind, setting), load_integer(serial), commands)

@@ -94,12 +94,10 @@ def _change_rule(reason, **changes):
 
 
 def ignore_requests_to_fetch():
-    """As an older agent does."""
     return _skip(Handover, "fetch_from_stopping")
 
 
 def send_no_ledger():
-    """As an older agent does."""
     return _skip(Ledgers, "send_own")
 
 

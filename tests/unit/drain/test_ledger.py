@@ -74,17 +74,6 @@ def test_exactly_the_commands_that_no_later_one_knew_decide(steps):
     assert merged.records.get(ONE, Record(0, None)).has_conflict is (len(drains) == 2)
 
 
-@given(STEPS)
-def test_directors_agree_with_one_of_version_1_1(steps):
-    ledgers = [EMPTY] * 3
-    for director, step in steps + [(one, other) for one in range(3) for other in range(3)] * 3:
-        own = ledgers[director]
-        own = ledger.merge(own, ledgers[step]) if isinstance(step, int) else after(step, start=own, author=director + 1)
-        ledgers[director] = own if director else strip(own)
-    assert ledgers[1] == ledgers[2]
-    assert ledgers[0] == strip(ledgers[1])
-
-
 def test_what_version_1_1_has_stored_does_not_undo_a_later_drain():
     stored = ledger.add_commands(strip(after(UNCUT, None)))
     assert ledger.merge(stored, after(UNCUT)).records[ONE].has_conflict
@@ -214,10 +203,3 @@ def test_a_command_that_a_limited_play_has_taken_does_not_return(tmp_path, own, 
     reinstalled = ledger_io.read(str(tmp_path / "empty"))
     for later, author in ((outside, 1), (reinstalled, 3)):
         assert ledger.merge_all([own, after(setting, key=key, start=later, author=author)]).settings == {key: setting}
-
-
-def test_a_message_keeps_the_forms_of_version_1_4():
-    assert json.loads(wire.encode(wire.LedgerPart(EMPTY)))["judges"] is True
-    rows = [["imported drain", "10.0.0.1", 0, 0, 0, [5, None], []]]
-    body = json.dumps({"ledger": {"new": True, "forgotten": 0, "records": rows}, "judges": True}).encode()
-    assert wire.decode(body).ledger.settings == {ONE: Period(5.0)}

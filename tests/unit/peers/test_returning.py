@@ -22,7 +22,7 @@ SERVES = PeerState(master=True, settled=True, services="s", syncid=7)
 @pytest.mark.parametrize(
     ("here", "peer", "now", "expected"),
     [
-        # nobody there, keepalived, an older agent: looked for, then as if there was no link
+        # nobody there, or keepalived: looked for, then as if there was no link
         (HERE, Peer(), FIRST_ANSWER_TIMEOUT - 0.1, ("a response from d2",)),
         (HERE, Peer(), FIRST_ANSWER_TIMEOUT, ()),
         (HERE, Peer(SERVES, heard_at=1.0), 1.0 + SILENCE, ()),

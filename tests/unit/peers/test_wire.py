@@ -45,10 +45,9 @@ def test_a_report_comes_back():
     assert wire.decode(wire.encode(report)) == report
 
 
-def test_a_director_tells_of_itself_beside_the_keys_of_1_4():
+def test_a_director_tells_of_itself():
     report = wire.Report(STATE, about=wire.About("d1", "check caf\u00e9 fails", "2001:db8::1", 9650))
     assert wire.decode(wire.encode(report)) == report
-    assert json.loads(wire.encode(report)).keys() == {"said", "name", "shares", "process", "sequence", "about"}
     with pytest.raises(ValueError, match="page_address"):
         wire.decode(wire.encode(report).replace(b"2001:db8::1", b"example.org/"))
 

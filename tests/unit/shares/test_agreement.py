@@ -131,5 +131,5 @@ def test_the_tables_of_the_link_are_complete(table, states, events) -> None:
 def test_beacons() -> None:
     sent = beacon.Beacon("192.168.100.100", "2001:db8:1111:2222:3333:4444:5555:6666", claims=True, has_key=True)
     assert beacon.decode(beacon.encode(sent)) == sent
-    assert beacon.decode(b"10.0.0.100".ljust(46, b"\0")) == beacon.Beacon("10.0.0.100")  # of an older agent
+    assert beacon.decode(b"10.0.0.100".ljust(46, b"\0")) == beacon.Beacon("10.0.0.100")
     assert beacon.decode(b"") == beacon.Beacon("")
