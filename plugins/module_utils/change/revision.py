@@ -81,7 +81,7 @@ class Revision:
             created=data["created"],
             routers=load_routers(data["routers"]),
             real_servers=data["real_servers"],
-            is_rejected=bool(data.get("is_rejected")),  # 1.4 neither writes nor reads it
+            is_rejected=bool(data.get("is_rejected")),  # the lists of versions before 1.5 lack it
         )
 
 

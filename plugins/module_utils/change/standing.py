@@ -168,8 +168,7 @@ class DirectorStanding:
     revision: the id of what it runs. holds: its virtual addresses at the moment. pending: whether a change is neither
     confirmed nor reverted. history: the confirmed revisions, the one that was in use last comes first. stopped: if no
     engine runs, the id of the confirmed revision whose files are in place. edit: the id of an edit by hand that the
-    engine has not loaded. held_on: the id of the revision on which it is held. agent_version: that of the agent that
-    ran at the inspection.
+    engine has not loaded. agent_version: that of the agent that ran at the inspection.
     """
 
     revision: str = ""
@@ -181,7 +180,6 @@ class DirectorStanding:
     history: tuple[Entry, ...] = ()
     stopped: str = ""
     edit: str = ""
-    held_on: str = ""
     agent_version: str = ""
 
     @property
@@ -207,9 +205,9 @@ class DirectorStanding:
         routers, hold = load_routers(data["routers"]), Hold.load(data["hold"])
         revision, engine, holds = str(data["revision"]), str(data["engine"]), tuple(data["holds"])
         stopped, edit = str(data["stopped"]), str(data.get("edit", ""))
-        held_on, version = str(data.get("held_on", "")), str(data.get("agent_version", ""))
+        version = str(data.get("agent_version", ""))
         pending = bool(data["pending"])
-        return cls(revision, engine, holds, routers, pending, hold, history, stopped, edit, held_on, version)
+        return cls(revision, engine, holds, routers, pending, hold, history, stopped, edit, version)
 
     def dump(self) -> dict[str, object]:
         """The JSON document that `load` reads."""

@@ -29,7 +29,7 @@ CONFIRM = f"{RUN}/confirm"
 REVERT = f"{RUN}/revert"
 POLL_INTERVAL = 0.05
 SETTLE_TIMEOUT = 300.0
-"""The time in seconds that a pending change gets to end. The guard of an earlier version takes no order to revert."""
+"""The time in seconds that a pending change gets to end."""
 _JOURNAL = "see `journalctl -t lvs-guard -t lvs-agent` on this director, and run the play again"
 
 
@@ -92,7 +92,6 @@ def make_standing(present: Revision, history: Sequence[Revision], addresses: Col
         routers=present.routers,
         pending=is_pending(),
         hold=Hold.load(state.get("hold")),
-        held_on=str(state.get("revision", "")) if state.get("hold") else "",
         history=tuple(revision.entry for revision in history),
     )
 

@@ -161,15 +161,11 @@ def _check_holder(holder: str, own: Sequence[Router], held: Sequence[Router]) ->
 
 
 def may_release(held: DirectorStanding, standings: Standings) -> bool:
-    """Whether the holder has confirmed the adverts for which a director is held.
-
-    Version 1.1 has computed `expects` from unsalted secrets, so only the revision tells for its holds.
-    """
+    """Whether the holder has confirmed the adverts for which a director is held."""
     holder = standings.get(held.hold.holder) if held.hold else None
     if not held.hold or not holder or holder.pending:
         return False
-    has_revision = bool(held.held_on) and holder.revision == held.held_on
-    return has_revision or digest_routers(holder.routers) == held.hold.expects
+    return digest_routers(holder.routers) == held.hold.expects
 
 
 def find_reverts(before: Standings, now: Standings, changed: Collection[str], rejecter: str) -> dict[str, Entry]:

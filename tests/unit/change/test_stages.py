@@ -528,13 +528,6 @@ def test_the_interruption_does_not_hold_up_a_rollback_during_an_outage():
     assert "clients fail while d1 changes its engine" in report.list_warnings(play.change)[0]
 
 
-@pytest.mark.parametrize(("holder", "is_released"), [(NEW, True), (OLD, False)])
-def test_a_hold_with_the_digest_of_an_earlier_version_follows_its_holder(holder, is_released):
-    play = Play(holder)
-    play.set("d2", inspected=replace(OLD, pending=True, hold=Hold(("V",), "d1", "unsalted"), held_on="new"))
-    assert play.ask(Stage.END_PENDING)["d2"].release == is_released
-
-
 @pytest.mark.parametrize("history", [OLD.history, ()], ids=["later play", "first play on an adopted cluster"])
 def test_the_harm_of_an_interrupted_play_is_neither_confirmed_nor_the_baseline(history):
     play = Play(senders=("d1", "d2"))
