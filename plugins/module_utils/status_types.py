@@ -34,7 +34,10 @@ class _ProblemRow(TypedDict):
 
 
 class ProblemRow(_ProblemRow, total=False):
-    """One cause in the list `problems` of the agent's status. An agent of 1.4 lacks these keys."""
+    """One cause in the list `problems` of the agent's status.
+
+    A play also reads it from an agent that it then refuses as too old, which lacks these keys.
+    """
 
     cause: str
     """What is wrong, without the names of the subjects before it."""

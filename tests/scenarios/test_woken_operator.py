@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `lvs-agent status` and the log tell of simulated directors, on either host."""
 
-
 import pytest
 
 from lvs_agent.checks.outcome import Outcome

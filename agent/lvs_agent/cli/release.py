@@ -84,10 +84,7 @@ def _apply_run_options(choose_socket: Callable[[argparse.Namespace], None], opti
 
 
 def _read_service_options() -> list[str]:
-    """In a stop hook, the options from the unit's environment files; none if no agent can have started with them.
-
-    lvs-agent.service does not pass them as arguments, which an earlier agent would refuse after a rollback.
-    """
+    """In a stop hook, the options from the unit's environment files; none if no agent can have started with them."""
     if not _is_stop_hook():
         return []
     try:

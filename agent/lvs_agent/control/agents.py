@@ -84,7 +84,7 @@ def read_records() -> list[Record]:
                 stored = {**json.load(file), "run_directory": directory}
             records.append(Record(*(stored[field] for field in Record._fields)))
         except (OSError, ValueError, KeyError, TypeError):
-            continue  # an earlier version writes none
+            continue
     return records
 
 
@@ -94,7 +94,7 @@ def list_running() -> list[Record]:
 
 
 def has_main_agent() -> bool:
-    """Whether a main agent has run since the host booted, of this version or an earlier one."""
+    """Whether a main agent has run since the host booted."""
     try:
         return os.path.getsize(os.path.join(locate_top(), LOCK)) > 0
     except OSError:

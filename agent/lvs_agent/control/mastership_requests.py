@@ -3,8 +3,8 @@
 """Keeps the operator's mastership requests in files, so that a new agent continues them.
 
 The file next to the control socket has the requests with a time limit, in monotonic seconds, and a reboot ends it.
-A standby is also kept on disk, by the wall clock. Earlier agents read only the first file. While the disk cannot be
-written, a third file next to the socket replaces the one on disk, so that a restart does not undo the last request.
+A standby is also kept on disk, by the wall clock. While the disk cannot be written, a third file next to the socket
+replaces the one on disk, so that a restart does not undo the last request.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class RequestsFile:
             log.error("%s", file.describe_damage())
         if self._limited.damage:
             self._store_requests()
-        # They differ if one has ended meanwhile, or if an earlier agent has accepted it.
+        # They differ if one has ended meanwhile, or if only the first file has it.
         if damaged or unsaved is not None or stored.keys() != _select_standbys(self.requests).keys():
             self._store_standbys()
 

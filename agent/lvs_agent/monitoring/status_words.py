@@ -54,12 +54,12 @@ def name_server(server: Server) -> str:
 
 
 def describe_balancing(service: Pool) -> str:
-    """The forwarding method and the scheduler, such as `DR wrr`. Empty for an earlier agent."""
+    """The forwarding method and the scheduler, such as `DR wrr`."""
     return f"{service.get('method', '')} {service.get('scheduler', '')}".strip()
 
 
 def describe_time_in_state(server: Server, word: str) -> str:
-    """How long a server has been up or down; empty for an earlier agent. word: the state beside it, maybe `drained`."""
+    """How long a server has been up or down. word: the state beside it, maybe `drained`."""
     if "since_seconds" not in server:
         return ""
     state, text = "up" if server["alive"] else "down", f"for {duration(max(1, server['since_seconds']))}"

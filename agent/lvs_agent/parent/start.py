@@ -259,7 +259,7 @@ def _exec_again(home: str, words: list[bytes]) -> int:
     """Exec the program now on disk, with this process's command line plus -n, because it need not detach again. If that
     fails this process ends with an error, and the children serve until the service manager's next start.
     """
-    # They are ignored and not blocked, because an earlier version would never unblock them. It reads the file anyway.
+    # Until the new program has its handlers, these signals would end it. It reads the file anyway.
     for number in REQUESTS:
         signal.signal(number, signal.SIG_IGN)
     systemd_io.notify("WATCHDOG=1")  # the new program has the whole period for its first sign of life

@@ -87,17 +87,15 @@ def launcher(python: str) -> str:
     It uses the Python with which the files were compiled, or the system's Python if an upgrade of the distribution has
     removed that one. -I ignores environment variables and user packages. -S ignores site packages, because the archive
     contains everything. -B writes no compiled files, because they exist already. -X utf8 makes sure that scripts and
-    files get the same bytes as in the configuration, whatever the locale. Older versions have no start.py.
+    files get the same bytes as in the configuration, whatever the locale.
     """
     return f"""\
 #!/bin/sh
 # Written by the Ansible collection lvs.cluster; changes here are lost. LVS_AGENT_PYTHON may name another Python.
 python=${{LVS_AGENT_PYTHON:-{python}}}
 [ -x "$python" ] || python={SYSTEM_PYTHON}
-program={CURRENT}/start.py
-[ -e "$program" ] || program={CURRENT}
 case $0 in keepalived|*/keepalived) set -- keepalived "$@" ;; esac
-exec "$python" -ISB -X utf8 "$program" "$@"
+exec "$python" -ISB -X utf8 {CURRENT}/start.py "$@"
 """
 
 

@@ -152,7 +152,7 @@ def _restart_agent(run: Run) -> None:
 
     An agent that does not respond is restarted by systemd.
     """
-    # Earlier agents give their addresses up at a restart that also loads a changed file.
+    # A restart that also loads a changed file ends the old VRRP process before the new one is ready.
     before = ask_agent("status")
     if is_stale(before):
         _reload_agent(run)

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def read_moves(status: Status | None) -> Moves:
-    """Return that part of the status. An earlier agent, and one without a peer link, finishes nothing."""
+    """Return that part of the status. An agent without a peer link finishes nothing."""
     peers = status.get("peers") if status else None
     return (peers.get("moves") if peers else None) or {"finishing": {}, "reset": {}, "passing": {}, "obstacle": ""}
 

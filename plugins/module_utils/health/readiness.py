@@ -69,7 +69,7 @@ def list_duties(status: Status | None) -> list[str]:
     peers = status.get("peers")
     if not peers:
         return duties
-    for name in peers.get("handing_over_to", ()):  # an earlier agent does not tell
+    for name in peers["handing_over_to"]:
         duties.append(f"{name} fetches its connections")
     for address, share in peers["shares"].items():
         if share["share"] or not share["agreed"]:

@@ -47,7 +47,7 @@ def list_sightings(view: View, address: str, kinds: Sequence[str]) -> list[Sight
 
 def is_proxy(view: View, mac: str) -> bool:
     """Whether this MAC address replies for addresses that it does not have."""
-    return mac in view.get("proxies", ())  # stored views of earlier versions lack the key
+    return mac in view["proxies"]
 
 
 def report_answering_server(

@@ -32,6 +32,7 @@ def view(has=(), sightings=(), adverts=(), heard=(), asked=6, span=3.0):
         "seconds": 3.3,
         "addresses": [list(each) for each in has],
         "sightings": seen,
+        "proxies": [],
         "adverts": list(adverts),
         "heard": list(heard),
     }

@@ -41,8 +41,7 @@ def test_the_unit_runs_the_file_it_is_given_and_reloads_by_signal():
 def test_the_launcher_is_the_agent():
     lines = layout.launcher("/usr/bin/python3").splitlines()
     assert lines[0] == "#!/bin/sh"
-    assert "program=/usr/local/lib/lvs-agent/current/start.py" in lines
-    assert lines[-1] == 'exec "$python" -ISB -X utf8 "$program" "$@"'
+    assert lines[-1] == 'exec "$python" -ISB -X utf8 /usr/local/lib/lvs-agent/current/start.py "$@"'
 
 
 @pytest.mark.parametrize(

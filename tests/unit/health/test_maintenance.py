@@ -97,7 +97,12 @@ def make_status(*, has_run=True, answers=True, returning=None, **instance):
         "processes": {"vrrp": {"ready": True}},
         "vrrp": {"instances": {"V": {**backup, **instance}}, "returning": returning or {}},
         "checker": {"services": [{"name": "S", "servers": [{"checks": [{"has_run": has_run}]}]}]},
-        "peers": {"directors": {"192.0.2.2": {"answers": answers}}, "waits_for": ["the connections"], "shares": {}},
+        "peers": {
+            "directors": {"192.0.2.2": {"answers": answers}},
+            "waits_for": ["the connections"],
+            "handing_over_to": [],
+            "shares": {},
+        },
     }
 
 

@@ -4,9 +4,6 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.render import of_host
@@ -56,12 +53,8 @@ def test_the_file_of_keepalived_does_not_change():
     assert "snmp_name" not in render(engine="keepalived")
 
 
-def test_earlier_agents_know_the_keyword():
+def test_the_names_need_no_keyword_of_the_agent():
     assert "@lvs_agent" not in render(name="shop")
-    for path in (Path(__file__).parents[2] / "vectors/offered").glob("programs-*.json"):
-        keywords = json.loads(path.read_text())["keywords"]
-        assert "snmp_name" in keywords["virtual_server"]
-        assert "snmp_name" in keywords["virtual_server / real_server"]
 
 
 def name_after(host):
