@@ -162,11 +162,6 @@ class Cluster:
             inventory += [f"ansible_ssh_args=-F {self.folder}/ssh_config"]
             (self.folder / file).write_text("\n".join(inventory) + "\n")
 
-    def choose_inventory(self, checkout: Path) -> Path:
-        """Return the inventory for the plays of a checkout. Earlier versions fail if sudo prints a warning."""
-        is_this_version = checkout.resolve() == HERE.parents[2]
-        return self.folder / ("inventory.ini" if is_this_version else "root.ini")
-
     def inside(self, command: Sequence[str]) -> list[str]:
         """The command line that runs `command` in the cluster's network namespace, as the client."""
         return ["nsenter", f"--net={self.namespace}", *command]

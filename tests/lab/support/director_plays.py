@@ -72,7 +72,7 @@ class Play:
     def __init__(self, cluster, name, *arguments, inventory=INVENTORY, root=ROOT, oldest_ansible=False, **variables):
         """root: the checkout that is played from. oldest_ansible: the test needs the mark needs_oldest_ansible."""
         command = [*build_playbook_command(oldest=oldest_ansible), str(root / f"playbooks/{name}.yml"), "--diff"]
-        command += ["-i", str(cluster.choose_inventory(root)), "-i", str(inventory), *arguments]
+        command += ["-i", str(cluster.folder / "inventory.ini"), "-i", str(inventory), *arguments]
         environment = dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_FORCE_COLOR="0")
         environment["ANSIBLE_COLLECTIONS_PATH"] = f"{root}/.ansible/collections"
         self.process = subprocess.Popen(

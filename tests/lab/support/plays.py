@@ -139,7 +139,7 @@ class Play:
     def __init__(self, cluster, path, *arguments, root=ROOT, **variables):
         """root: the checkout that is played from."""
         command = [sys.executable, "-m", "ansible", "playbook", str(root / "playbooks/site.yml"), "--diff"]
-        command += ["-i", str(cluster.choose_inventory(root)), "-i", str(path), *arguments]
+        command += ["-i", str(cluster.folder / "inventory.ini"), "-i", str(path), *arguments]
         process = subprocess.run(
             cluster.inside([*command, "-e", json.dumps(variables)]),
             cwd=root, env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_COLLECTIONS_PATH=f"{root}/.ansible/collections"),
