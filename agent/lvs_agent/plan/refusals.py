@@ -8,11 +8,14 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import redispatch
+from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 from ansible_collections.lvs.cluster.plugins.module_utils.host import refusals
 
 from ..system.nftables import Table, name_table
+
+_WEB_PORTS = frozenset((80, 443))
 
 
 class Tables(NamedTuple):
@@ -39,8 +42,19 @@ def plan(document: model.Document) -> Tables:
 def _list_floating(document: model.Document) -> Iterator[refusals.Port]:
     for instance in document.vrrp_instances:
         if instance.redispatch:
-            for vip in instance.all_addresses:
-                yield refusals.Port(vip.address)
+            tracked = [_find_ports(block) for block in track_check.list_checks_of(document, instance)]
+            are_known = bool(tracked) and all(tracked)
+            ports = {str(port) for ports in tracked for port in ports} if are_known else {""}
+            yield from (refusals.Port(vip.address, port) for vip in instance.all_addresses for port in ports)
+
+
+def _find_ports(block: model.VrrpTrackCheck) -> set[int]:
+    """Return the ports of a tracked application, or none if it has only a unit. A web site is checked at one port."""
+    named = [getattr(check, "connect_port", None) for check in block.checks]
+    ports = {port for port in (*named, block.client_port, block.probe and block.probe.port) if port}
+    client_port = describe_client_port(block)
+    is_web_site = client_port is not None and client_port["check"].get("protocol") == "http"
+    return ports | _WEB_PORTS if is_web_site or ports & _WEB_PORTS else ports
 
 
 def _list_nat(document: model.Document) -> Iterator[refusals.Port]:

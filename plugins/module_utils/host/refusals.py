@@ -8,8 +8,11 @@ connection, but the client repeats a SYN that got no answer. So the rules drop t
 client reaches the restarted application or another server.
 
 Clients must not hang on a port that stays closed. So only a port that has accepted a connection is silent, and only
-for three seconds after its first refusal. Ports are told apart by their address: an application that listens for its
-health check and not on the VIP refuses its clients at once.
+for three seconds after its first refusal, or until it accepts the next one. A port that goes on refusing, because a
+firewall sheds load or its program keeps crashing, does not fall silent again.
+
+Ports are told apart by their address: an application that listens for its health check and not on the VIP refuses its
+clients at once.
 """
 
 from __future__ import annotations
@@ -20,8 +23,13 @@ from typing import NamedTuple
 _FAMILIES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _REFUSAL = "tcp flags == rst | ack tcp sequence 0"
 """Only the reset that answers a SYN has this form (RFC 9293 3.10.7.1)."""
+_ACCEPTANCE = "tcp flags & (syn | ack) == syn | ack"
 _SILENT_FOR = "3s"
 """A client sends its third SYN just after this time, and its fourth may come four seconds later."""
+_CLOSING_FOR = "100ms"
+"""For so long after the first refusal, an accepted connection may be one that was under way when the port closed."""
+_REFUSING_FOR = "5s"
+"""Refusals that are less far apart have the same cause. It exceeds the pauses between a client's first SYNs."""
 _OPEN_FOR = "7d"
 """How long a port without clients counts as open. The kernel frees deleted elements only in a set with a timeout."""
 
@@ -58,17 +66,25 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
         commands.append(f"add chain inet {table} {chain} {{ type filter hook {hook}; policy accept; }}")
         commands.append(f"add rule inet {table} {chain} tcp flags & (syn | rst) == 0 accept")
     for family in sorted({family for family, _port in addresses}):
-        key = f"{family} saddr . tcp sport"
-        options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
-        begin_silence = f"delete @{family}_open {{ {key} }} update @{family}_silent {{ {key} }}"
-        commands += [
-            f"add set inet {table} {family}_open {{ {options} timeout {_OPEN_FOR}; }}",
-            f"add set inet {table} {family}_silent {{ {options} timeout {_SILENT_FOR}; }}",
-            f"add rule inet {table} observe {_REFUSAL} {key} @{family}_open {begin_silence}",
-            f'add rule inet {table} withhold {_REFUSAL} oifname != "lo" {key} @{family}_silent counter drop',
-        ]
+        commands += _follow_ports(f"inet {table}", family)
     for (family, port), listed in sorted(addresses.items()):
         source = f"{family} saddr {{ {', '.join(sorted(listed))} }}" + (f" tcp sport {port}" if port else "")
         note_open = f"update @{family}_open {{ {family} saddr . tcp sport }}"
-        commands.append(f"add rule inet {table} observe tcp flags & (syn | ack) == syn | ack {source} {note_open}")
+        commands.append(f"add rule inet {table} observe {_ACCEPTANCE} {source} {note_open}")
     return tuple(commands)
+
+
+def _follow_ports(table: str, family: str) -> list[str]:
+    """Return the sets with the states of the ports, and the rules by which an open one falls silent and recovers."""
+    key = f"{family} saddr . tcp sport"
+    options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
+    timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR, "refusing": _REFUSING_FOR}
+    opened, silent, closing, refusing = (f"@{family}_{state}" for state in timeouts)
+    fall_silent = " ".join(f"update {state} {{ {key} }}" for state in (closing, silent, refusing))
+    return [
+        *(f"add set {table} {family}_{state} {{ {options} timeout {time}; }}" for state, time in timeouts.items()),
+        f"add rule {table} observe {_REFUSAL} {key} {refusing} update {refusing} {{ {key} }} accept",
+        f"add rule {table} observe {_REFUSAL} {key} {opened} delete {opened} {{ {key} }} {fall_silent}",
+        f"add rule {table} observe {key} {silent} {_ACCEPTANCE} {key} != {closing} delete {silent} {{ {key} }}",
+        f'add rule {table} withhold {_REFUSAL} oifname != "lo" {key} {silent} counter drop',
+    ]

@@ -9,7 +9,7 @@ from ipaddress import ip_address
 from pathlib import Path
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.host import service_rules
+from ansible_collections.lvs.cluster.plugins.module_utils.host import refusals, service_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
 from lvs_agent.finishing import rules as finishing
@@ -74,7 +74,7 @@ def test_an_old_nft_sets_the_rules_of_snat_and_ports(address):
 @pytest.mark.parametrize("address", ["10.0.0.100", "fd00::100"])
 def test_an_old_nft_sets_the_rules_of_a_floating_ip(address):
     run("nft", "flush ruleset")
-    vip = ip_address(address).packed
+    vip, ports = ip_address(address).packed, [refusals.Port(address, "80")]
     listing = Listing(vip, vip, 60, (Flow(vip, 4000, 80), Flow(vip, 4001, 80)))
     for commands in (
         replace_table("inet", "replies", sources.reply_from("replies", [address, "10.0.0.101"])),
@@ -82,6 +82,7 @@ def test_an_old_nft_sets_the_rules_of_a_floating_ip(address):
             "inet", "outgoing", sources.send_from("outgoing", {address: ["eth0"]}, ["10.1.0.0/16", "fd00::2"])
         ),
         finishing.pass_packets(address, [listing], {vip: FloatingIp(vip, "", "lo", "lo", 60)}),
+        replace_table("inet", "refusals", refusals.list_commands("refusals", ports, refusals.ON_SERVER)),
         finishing.withhold_resets([vip]),
         change_table(None, finishing.NAT_TABLE),
     ):

@@ -40,6 +40,10 @@ add rule ip nat pre fib daddr type local tcp dport 8081 dnat to {SERVER}:9090
 add chain ip nat post {{ type nat hook postrouting priority 100; }}
 add rule ip nat post ip saddr {SERVER} oifname != eth1 masquerade"""
 """As Docker publishes the port of a container."""
+REJECTED_PORTS = range(2000, 2005)
+SHEDDING = """add table inet shedding
+add chain inet shedding input { type filter hook input priority 0; }
+add rule inet shedding input tcp sport 2000-2004 reject with tcp reset"""
 TABLES = {"lvs_agent_refusals", "lvs_agent_nat_refusals"}
 
 
@@ -65,9 +69,10 @@ def listen(host, address, port):
         return socket.create_server((address, port), family=socket.AF_INET6 if ":" in address else socket.AF_INET)
 
 
-def begin(host, address, port):
+def begin(host, address, port, source_port=0):
     with host:
         client = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
+    client.bind(("", source_port))
     client.setblocking(False)
     client.connect_ex((address, port))
     return client
@@ -90,6 +95,11 @@ def count_withheld(host):
     return sum(int(number) for word, number in zip(words, words[1:]) if word == "packets")
 
 
+def count_refusing(host):
+    sets = (("refusals", "ip"), ("refusals", "ip6"), ("nat_refusals", "ip"))
+    return sum(host.run("nft", f"list set inet lvs_agent_{one} {ip}_refusing").count("expires") for one, ip in sets)
+
+
 def test_a_restart_refuses_nobody_and_a_stop_refuses_everybody(lan):
     lan.d1.run("nft", PUBLISHED_PORT)
     places = [(lan.d1, VIP, 80), (lan.d1, VIP6, 80), (lan.d2, SERVER, 8080), (lan.d2, SERVER, 9090)]
@@ -101,6 +111,7 @@ def test_a_restart_refuses_nobody_and_a_stop_refuses_everybody(lan):
     assert wait(lambda: count_withheld(lan.d1) >= len(places), 2) is not None
     listeners = [listen(*place) for place in places]
     assert [finish(client) for client in clients] == [(0, True)] * 4
+    becomes(lambda: count_refusing(lan.d1), 0)
     for listener in listeners:
         listener.close()
     clients = [begin(lan.client, *target) for target in targets]
@@ -113,6 +124,40 @@ def test_the_directors_check_is_refused_at_once(lan, server, address, port):
     with listen(getattr(lan, server), address, port):
         assert finish(begin(lan.client, address, port)) == (0, False)
     assert finish(begin(lan.d1, address, port)) == (errno.ECONNREFUSED, False)
+
+
+@pytest.mark.parametrize(("server", "address", "port"), [("d1", VIP, 83), ("d1", VIP6, 83), ("d2", SERVER, 8080)])
+def test_the_clients_that_a_firewall_rejects_do_not_hang_while_others_connect(lan, server, address, port):
+    host = getattr(lan, server)
+    becomes(lambda: count_refusing(lan.d1), 0)
+    with listen(host, address, port) as listener:
+
+        def is_rejected(client):
+            assert finish(begin(lan.client, address, port)) == (0, False)
+            listener.accept()[0].close()
+            return select.select([], [client], [], 0)[1]
+
+        assert finish(begin(lan.client, address, port)) == (0, False)
+        host.run("nft", SHEDDING)
+        first = begin(lan.client, address, port, REJECTED_PORTS[0])
+        assert wait(lambda: is_rejected(first), 5) is not None
+        assert finish(first)[0] == errno.ECONNREFUSED
+        for source_port in REJECTED_PORTS[1:]:
+            assert finish(begin(lan.client, address, port)) == (0, False)
+            assert finish(begin(lan.client, address, port, source_port)) == (errno.ECONNREFUSED, False)
+    host.run("nft", "delete table inet shedding")
+
+
+def test_a_port_that_keeps_crashing_is_silent_only_once(lan):
+    with listen(lan.d1, VIP, 84):
+        assert finish(begin(lan.client, VIP, 84)) == (0, False)
+    waiting = begin(lan.client, VIP, 84)
+    with listen(lan.d1, VIP, 84):
+        assert finish(waiting) == (0, True)
+    for _crash in range(3):
+        assert finish(begin(lan.client, VIP, 84)) == (errno.ECONNREFUSED, False)
+        with listen(lan.d1, VIP, 84):
+            assert finish(begin(lan.client, VIP, 84)) == (0, False)
 
 
 def test_a_port_that_is_open_only_on_another_address_refuses_at_once(lan):

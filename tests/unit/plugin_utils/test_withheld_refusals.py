@@ -26,6 +26,10 @@ def serve(**keywords):
     return {"services": [{**WEB, **keywords}]}
 
 
+def list_on_vip(*ports):
+    return [f"ip saddr {{ 192.0.2.80 }} tcp sport {port}" for port in ports]
+
+
 CASES = {
     "DR": (serve(), ON_VIP, [], []),
     "TUN": (serve(lvs_method="TUN"), ON_VIP, [], []),
@@ -37,6 +41,11 @@ CASES = {
     "the check would not see the refusal": (serve(**ON_PATH), None, [], []),
     "the repeated SYN could be dropped": ({**serve(), "virtual_servers": [REMOVES]}, None, [], []),
     "a floating IP": ({"track": "haproxy"}, None, [], ["ip saddr { 192.0.2.80 }"]),
+    "a tracked port": ({"track": {"port": 25}}, None, [], list_on_vip(25)),
+    "a port for the check": ({"track": {"port": 2500, "client_port": 25}}, None, [], list_on_vip(25, 2500)),
+    "a web site": ({"track": {"unit": "nginx", "port": 80, "path": "/health"}}, None, [], list_on_vip(443, 80)),
+    "a health page": ({"track": {"port": 8404, "path": "/health"}}, None, [], list_on_vip(443, 80, 8404)),
+    "a unit beside a port": ({"track": ["haproxy", {"port": 25}]}, None, [], ["ip saddr { 192.0.2.80 }"]),
     "a floating IP that refuses": ({"track": "haproxy", "redispatch": False}, None, [], []),
 }
 
