@@ -113,6 +113,20 @@ def test_a_file_is_described_like_a_mapping():
     assert "That moves nothing [nopreempt]" in text
 
 
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        (FILE.replace("vrrp_script web", "vrrp_script other"), "Nothing is checked"),
+        (
+            "virtual_server 192.0.2.80 80 {\nreal_server 192.0.2.11 80 {\nFILE_CHECK {\ntrack_file f\n}\n}\n}",
+            "FILE_CHECK fails",
+        ),
+    ],
+)
+def test_a_file_without_repeated_checks(text, said):
+    assert said in "".join(screen.describe_cluster({"d1": conf.read(text, "file").document}, is_short=False))
+
+
 def test_keepalived_is_described_without_the_keywords_that_it_ignores():
     description = long_form(cluster())
     assert "go on getting clients" in describe(description)

@@ -48,16 +48,15 @@ def _name_service(service: model.VirtualServer) -> str:
 
 
 def _describe_server(service: model.VirtualServer, real: model.RealServer) -> Iterator[str]:
-    checks = [check for check in real.checks if isinstance(check, model.Check)]
-    if not checks:
+    if not real.checks:
         yield "Nothing is checked, so a dead server keeps getting clients [TCP_CHECK, HTTP_GET]."
         return
-    if others := [check.keyword for check in checks if isinstance(check, (model.BfdCheck, model.FileCheck))]:
+    if others := [check.keyword for check in real.checks if isinstance(check, (model.BfdCheck, model.FileCheck))]:
         yield f"A server gets no new clients as soon as {join_names(others)} fails."
-    repeated = [check for check in checks if not isinstance(check, (model.BfdCheck, model.FileCheck))]
-    if repeated:
-        yield _describe_checks(service, real, repeated)
-        yield from _describe_failures(service, real, repeated)
+    checks = [check for check in real.checks if isinstance(check, model.Check)]
+    if checks:
+        yield _describe_checks(service, real, checks)
+        yield from _describe_failures(service, real, checks)
     yield from _describe_connections(service, real, checks)
 
 
@@ -130,9 +129,8 @@ def _describe_pool(service: model.VirtualServer, real: model.RealServer) -> Iter
         )
     else:
         slow = f", and its full share after {format_seconds(service.slow_start)}" if service.slow_start else ""
-        rise = max(
-            effective.timing(service, real, check).rise for check in real.checks if isinstance(check, model.Check)
-        )
+        timings = [effective.timing(service, real, check) for check in real.checks if isinstance(check, model.Check)]
+        rise = max((timing.rise for timing in timings), default=1)
         when = f"has passed {rise} times" if rise > 1 else "passes"
         yield f"A server gets clients again as soon as it {when}{slow} [rise, slow_start]."
     if service.may_have_backups:

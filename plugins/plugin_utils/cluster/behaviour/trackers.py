@@ -57,11 +57,11 @@ def list_trackers(document: model.Document) -> list[Tracker]:
     processes = {block.name: block.process[0] for block in document.vrrp_track_processes if block.process}
     trackers = []
     for line in dict.fromkeys(lines):
-        if line.kind == "check":
+        if line.kind == "check" and line.name in checks:
             trackers.append(_describe_check(line, checks[line.name], plans[line.name]))
-        elif line.kind == "script":
+        elif line.kind == "script" and line.name in scripts:
             trackers.append(_describe_script(line, scripts[line.name]))
-        else:
+        elif line.kind not in ("check", "script"):  # a name without a block is not tracked
             name = processes.get(line.name, line.name) if line.kind == "process" else line.name
             trackers.append(Tracker(line, f"the {line.kind} {name}", ("A failure counts at once.",)))
     return trackers

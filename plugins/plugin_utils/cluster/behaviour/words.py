@@ -52,4 +52,4 @@ def awaits_response(check: model.Check) -> bool:
     """Return whether a check needs a response of the application, and so notices a hang."""
     if isinstance(check, model.UdpCheck):
         return check.require_reply is not None
-    return not isinstance(check, (model.TcpCheck, model.PingCheck, model.BfdCheck, model.FileCheck))
+    return not isinstance(check, (model.TcpCheck, model.PingCheck))
