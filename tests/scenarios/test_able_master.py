@@ -2,8 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The director that can serve is master: who has the VIP after faults of the back end, and how soon."""
 
+import random
+
 import pytest
 
+from lvs_agent.checks.outcome import Outcome
 from lvs_agent.peers.yielding import HOLD_DOWN
 
 from . import linked_site as faults
@@ -136,6 +139,19 @@ def test_one_of_three_servers_out_of_reach_moves_nothing():
     with start(rest=files.service(80, [R1, R2, R3], method="NAT")) as site:
         lose(site.directors[0], R1)
         site.run(20)
+        assert site.list_masters() == []
+
+
+def test_a_server_that_fails_at_random_moves_nothing():
+    """Sooner or later chance lets the backup pass a trial."""
+    chance = random.Random(2)
+    with start(seed=2) as site:
+        for director in site.directors:
+            director.run_check = lambda check: (
+                0.01,
+                Outcome(check.endpoint.address != R2 or chance.random() >= 0.5, ""),
+            )
+        site.run(600)
         assert site.list_masters() == []
 
 

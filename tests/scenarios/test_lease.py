@@ -93,9 +93,11 @@ def test_the_file_decides_where_both_fail_alike():
 def test_the_failure_of_another_service_on_both_does_not_end_a_lease(seed):
     with start(seed=seed) as site:
         lose(site.directors[0], R2)
-        for dead in (set(), {R1, R3}, set()):
-            site.dead_servers = dead
-            site.run(15.3)
+        site.run(BOUND)
+        for seconds in (6.3, 7.9, 9.4):  # so that each director is sometimes the first to notice
+            for dead in ({R1, R3}, set()):
+                site.dead_servers = dead
+                site.run(seconds)
         assert site.list_masters() == ["d2"]
 
 

@@ -16,12 +16,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge imp
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import read_symptom
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import read_view
 from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.maintenance import plan_turns
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 
 from lvs_agent.measure.messages import Probing, mark_pages, unmark_pages
 
 from .clusters import VIP, WEB, Cluster, router
-from .test_measured import measurement, plan, survey_of
+from .test_measured import compare, measurement, plan, survey_of
 
 SERVES, FAILS = "the cluster serves", "the cluster DOES NOT SERVE"
 UNKNOWN = "the cluster holds its VIPs, but no request has shown that it serves"
@@ -106,6 +107,25 @@ def test_the_verdict_says_serves_only_after_a_request(lines, row, has_passed, he
     cluster.director("d1")["agent_view"] = view_agent("served" if has_passed else "cannot-tell", pages=[WEB])
     verdict = judge_cluster(survey_of(cluster, d2=row))
     assert (verdict.lines[0], [problem.code for problem in verdict.problems]) == (headline, codes)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "reverts"),
+    [(measurement(6), measurement(0), True), (measurement(0), measurement(0), False), (measurement(6), ERROR, False)],
+    ids=["it was served", "it never was", "only its page fails"],
+)
+def test_the_tracked_port_reverts_a_change_only_if_it_took_connections_and_takes_none_now(before, after, reverts):
+    cluster = Cluster(write_file("client_port 80, client_port_guessed"))
+    assert len(compare(survey_of(cluster, d2=before), survey_of(cluster, d2=after))) == reverts
+
+
+def test_maintenance_does_not_go_on_while_the_successor_fails_a_page_that_the_master_served():
+    """Its next step would take down the only host that serves."""
+    cluster = Cluster(write_file("client_port 80"))
+    cluster.director("d2")["agent_view"] = view_agent("served", pages=[WEB])
+    assert plan_turns(survey_of(cluster, d2=measurement(6)))["d1"].faults == []
+    cluster.give_address("d2")
+    assert f"{WEB} fails all clients" in plan_turns(survey_of(cluster, d1=ERROR))["d1"].faults
 
 
 def test_a_syn_of_the_last_release_does_not_count_as_a_page():
