@@ -36,8 +36,8 @@ class Reply:
 class Application:
     """`troubles` counts the faults that it has now, by name; `_choose_response` shows what each does."""
 
-    def __init__(self, network, name, features):
-        self._network, self._clock, self.name, self._features = network, network.clock, name, frozenset(features)
+    def __init__(self, network, name):
+        self._network, self._clock, self.name, self._features = network, network.clock, name, network.site.features
         self.troubles, self.connections = Counter(), set()
         self.capacity = math.inf
         """The requests of clients that it can serve in a second."""
@@ -71,16 +71,15 @@ class Application:
         return self.withholds_refusals and self._clock.now < self._stopped_at + SILENCE_TIME
 
     def begin(self, trouble):
-        if trouble == "stopped" and self.is_running:
+        self.troubles[trouble] += 1
+        if trouble == "stopped" and self.troubles[trouble] == 1:
             self._stopped_at = self._clock.now
             for connection in list(self.connections):
-                connection.has_lost_server = True
                 self._network.abort(connection, by="application")
             for reply in (*self._pending, *(reply for reply, _request in self._unread)):
                 if reply.ready_at > self._clock.now:
                     reply.status, reply.ready_at = CLOSED, self._clock.now
             self._pending, self._unread = [], []
-        self.troubles[trouble] += 1
 
     def end(self, trouble):
         self.troubles[trouble] -= 1

@@ -281,7 +281,9 @@ class _MovesKernel(kernel.MovesKernel):
             listed = connections.Connection(_PACKED_VIP, PORT, socket.inet_aton(each.source), each.port)
             request_age, response_age = now - each.asked_at, now - each.responded_at
             idleness = response_age if each.has_unread_data else min(request_age, response_age)
-            rows.append((listed, connections.Activity(True, now - each.heard_at, idleness, request_age, response_age)))
+            is_unread = each.has_unread_data and each.responded_at > each.opened_at
+            activity = True, now - each.heard_at, idleness, request_age, response_age, is_unread
+            rows.append((listed, connections.Activity(*activity[: len(connections.Activity._fields)])))
             self._listed[listed] = each
         addresses = {socket.inet_aton(address): names for address, names in _list_addresses().items()}
         return moves_io.Survey(addresses, dict.fromkeys(vips, rows))

@@ -10,7 +10,7 @@ import random
 from typing import NamedTuple
 
 from .applications import CLIENT, CLOSED, RESPONSE_TIME
-from .networks import Fate
+from .networks import Circumstances, Fate
 
 SHORT_RATE, KEEP_ALIVES, WEBSOCKETS, DOWNLOADS = 4, 4, 4, 2
 """Short requests in a second, and the numbers of the other clients, of which each acts once a second."""
@@ -30,12 +30,7 @@ class Result(NamedTuple):
     client: str
     failure: str
     """Empty after a success."""
-    has_lost_server: bool = False
-    """Its application has ended or hangs."""
-    passes_checks: bool = False
-    """Its application passes the declared checks."""
-    has_better_server: bool = False
-    """Its application fails them, and another one passes."""
+    server: Circumstances
 
 
 class _FailureError(Exception):
@@ -43,8 +38,8 @@ class _FailureError(Exception):
 
 
 class Clients:
-    def __init__(self, network, site):
-        self._network, self._clock, self._site = network, network.clock, site
+    def __init__(self, network):
+        self._network, self._clock, self._site = network, network.clock, network.site
         self.requests, self.streams = [], []
 
     def start(self):
@@ -60,17 +55,12 @@ class Clients:
             self._clock.call_later(seconds, self._step, client)
 
     def _record(self, results, began, client, failure, connection):
-        result, application = Result(began, self._network.now, client, failure), connection and connection.application
+        server = Circumstances()
+        if failure and connection:
+            server = connection.circumstances or self._network.examine(connection.application)
         if failure:
-            self._network.note(f"CLIENT {client} of {application} since {began:.1f}: {failure}")
-        if failure and application:
-            passing = [each for each in self._network.applications.values() if each.passes(self._site.checked_pages)]
-            result = result._replace(
-                has_lost_server=connection.has_lost_server or not application.is_working,
-                passes_checks=application in passing and not connection.has_lost_server,
-                has_better_server=bool(passing) and application not in passing,
-            )
-        results.append(result)
+            self._network.note(f"CLIENT {client} of {connection and connection.application} since {began:.1f}: {failure}")
+        results.append(Result(began, self._network.now, client, failure, server))
 
     # the kinds of clients
 

@@ -37,18 +37,18 @@ def compare(ours, usual, used=None):
 
 def dead_server(_run, loss):
     """A stream ends with its application, whatever the cluster does, and nobody knows which host will fail next."""
-    return loss.has_lost_server
+    return loss.server.has_lost_server
 
 
 def unseen_fault(_run, loss):
     """No declared check shows the fault of this host, so it is luck whether the clients are there."""
-    is_applications = loss.failure.startswith("status") or (loss.failure == "timeout" and loss.has_lost_server)
-    return loss.passes_checks and is_applications
+    is_applications = loss.failure.startswith("status") or (loss.failure == "timeout" and loss.server.has_lost_server)
+    return loss.server.passes_checks and is_applications
 
 
 def bound_proxy(run, loss):
     """The usual file cannot ask a proxy that is bound to the VIP. Ours does, and moves the clients to one that passes."""
-    return "bound" in run.site.features and loss.has_better_server
+    return "bound" in run.site.features and loss.server.has_better_server
 
 
 def _find_excess(ours, usual, results, exceptions, used):
@@ -103,7 +103,7 @@ def hidden_page(run, loss):
     """The site turns the directors away, or has nothing at /. It then gives them the same as when it is healthy."""
     hiding = {"allow_list_403", "allow_list_closes", "front_404", "front_503", "front_closes"}
     is_hidden = not hiding.isdisjoint(run.site.features) and run.site.declared != "probe"
-    return is_hidden and loss.failure.startswith("status") and loss.passes_checks
+    return is_hidden and loss.failure.startswith("status") and loss.server.passes_checks
 
 
 def _find_clean_outage(run, exceptions):

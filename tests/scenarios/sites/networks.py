@@ -7,6 +7,7 @@ import itertools
 import math
 import re
 from collections import Counter
+from typing import NamedTuple
 
 from lvs_agent.finishing.rules import QUIET_TABLE
 from lvs_agent.ipvs.stats import Timeouts
@@ -23,6 +24,8 @@ FIRST_PORT = 1024
 ACTIVE_STATES = ("SYN_RECV", "ESTABLISHED")
 CLOSED_ENTRY_TIME, HALF_OPEN_ENTRY_TIME = 10.0, 60.0
 """Seconds for which IPVS lists a connection that has ended, and one whose handshake has not."""
+RESPONSE_MEMORY = 2.2
+"""Seconds between two timeouts of the short form's check, at which the tracker looks at the connections."""
 _TABLE = re.compile(r"(add|delete) (\w+) \w+ (\w+)")
 _FLOW = re.compile(rf"{CLIENT} \. (\d+) \. {VIP} \. {PORT}")
 
@@ -33,15 +36,26 @@ class Fate(enum.Enum):
     ARRIVES, DROPPED, RESET = "arrives", "dropped", "reset"
 
 
+class Circumstances(NamedTuple):
+    """The state of a connection's application when the connection failed."""
+
+    has_lost_server: bool = False
+    """It has ended or hangs."""
+    passes_checks: bool = False
+    """It passes the checks that the operator has declared."""
+    has_better_server: bool = False
+    """It fails them, and another one passes."""
+
+
 class Connection:
     """The times are those of the last data and of the last packet, as its server sees them."""
 
     def __init__(self, source, port, application, now):
         self.source, self.port, self.application = source, port, application
-        self.asked_at = self.responded_at = self.heard_at = now
+        self.opened_at = self.asked_at = self.responded_at = self.heard_at = now
         self.has_unread_data = self.is_established = False
-        self.has_lost_server = False
-        """The application has ended, with or without telling the client."""
+        self.circumstances = None
+        """Those in which the server has lost its socket."""
         self.closed_at = math.inf
         self.reset_by = ""
         """Who has sent the client a reset: the agent, or the application by its end."""
@@ -65,6 +79,10 @@ class Host(Director):
 
     def read_unit(self, _unit):
         return "active" if self.application.is_running else "failed"
+
+    def responds_to_clients(self):
+        since = self.cluster.clock.now - RESPONSE_MEMORY
+        return any(each.opened_at < since < each.responded_at for each in self.application.connections)
 
     def run_script(self, job):
         if job.keyword == "reset_connections":
@@ -102,9 +120,9 @@ class Network(Cluster):
 
     director_type = Host
 
-    def __init__(self, texts, seed):
+    def __init__(self, texts, seed, site):
         super().__init__(*texts, seed=seed, started=False, quiet=True)
-        self.applications, self._ports = {}, itertools.count(FIRST_PORT)
+        self.site, self.applications, self._ports = site, {}, itertools.count(FIRST_PORT)
         self.threads = set()
         """Those of the agents that wait for responses."""
 
@@ -117,10 +135,16 @@ class Network(Cluster):
         connection.closed_at = self.clock.now
         connection.application.connections.discard(connection)
 
+    def examine(self, application):
+        passing = [each for each in self.applications.values() if each.passes(self.site.checked_pages)]
+        passes = application in passing
+        return Circumstances(not application.is_working, passes, bool(passing) and not passes)
+
     def abort(self, connection, by="agent"):
         """Destroy the server's socket."""
         if connection in connection.application.connections:
             connection.application.connections.remove(connection)
+            connection.circumstances = self.examine(connection.application)
             if self.can_respond(connection):
                 connection.reset_by = by
 
@@ -149,11 +173,11 @@ class Network(Cluster):
 
 
 class FloatingIp(Network):
-    def __init__(self, texts, seed, features):
-        super().__init__(texts, seed)
+    def __init__(self, texts, seed, site):
+        super().__init__(texts, seed, site)
         self._hosts = {}
         for host in self.directors:
-            host.application = self.applications[host.addresses[FRONT]] = Application(self, host.name, features)
+            host.application = self.applications[host.addresses[FRONT]] = Application(self, host.name)
             self._hosts[host.application] = host
 
     def connect(self, source, _earlier=None):
@@ -183,9 +207,9 @@ class FloatingIp(Network):
 
 
 class LoadBalancer(Network):
-    def __init__(self, texts, seed, features):
-        super().__init__(texts, seed)
-        self.applications = {address: Application(self, address, features) for address in SERVERS}
+    def __init__(self, texts, seed, site):
+        super().__init__(texts, seed, site)
+        self.applications = {address: Application(self, address) for address in SERVERS}
         self.connections = {}
         """By port."""
 

@@ -34,10 +34,10 @@ class Run:
         self.schedule, self.site, self._is_usual = schedule, schedule.site, is_usual
         site, numbers = self.site, range(1, self.site.directors + 1)
         texts = [site.write_usual_file(n) if is_usual else edit_file(site.write_short_form(n)) for n in numbers]
-        self.network = (FloatingIp if site.kind == FLOATING else LoadBalancer)(texts, schedule.seed, site.features)
+        self.network = (FloatingIp if site.kind == FLOATING else LoadBalancer)(texts, schedule.seed, site)
         self.applications = list(self.network.applications.values())
         """With a floating IP, the first is that of the master when the site was last calm."""
-        self.clients, self.looks = Clients(self.network, site), []
+        self.clients, self.looks = Clients(self.network), []
         self.fault_times = [(WARM_UP + each.at, WARM_UP + each.at + each.duration) for each in schedule.faults]
         self.end = max((end + SETTLING_TIME for _begin, end in self.fault_times), default=WARM_UP + HEALTHY_TIME)
 
