@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check
 
 from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind
+from .verdicts import TIMEOUTS
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Places
@@ -30,11 +31,13 @@ class Binding(NamedTuple):
     """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since.
 
     memory: the seconds for which that failure counts; 0 until the VIP has left.
+    kind: how it failed. A timeout must not come back as an error, which would reset the connections that still work.
     """
 
     address: str = LOCAL_ADDRESS
     failed_at: float = -math.inf
     memory: float = 0.0
+    kind: FailureKind = FailureKind.SILENT
 
 
 class Host(NamedTuple):
@@ -66,7 +69,7 @@ def follow(
     held = [address for address in vips if address in host.addresses and places.may_trust_socket]
     address = next(iter((*own, *held)), LOCAL_ADDRESS)
     if address == binding.address and address in held:
-        return Binding(address) if outcome.ok else binding._replace(failed_at=now), outcome
+        return Binding(address) if outcome.ok else binding._replace(failed_at=now, kind=_choose_kind(outcome)), outcome
     if vips and address == LOCAL_ADDRESS:
         if binding.address in vips:
             binding = binding._replace(memory=min(MAX_MEMORY, 2 * binding.memory or FIRST_MEMORY))
@@ -76,10 +79,15 @@ def follow(
     return Binding(address), outcome
 
 
+def _choose_kind(failure: Outcome) -> FailureKind:
+    return FailureKind.SILENT if failure.kind in TIMEOUTS else FailureKind.BAD_RESPONSE
+
+
 def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Outcome:
     if not places.may_trust_socket:
         text = f"it listens only on {vip}, but a check that fails closed needs 127.0.0.1 or the host's own address too"
         return Outcome(False, text, kind=FailureKind.REFUSED)
     if now - binding.failed_at < binding.memory:
-        return Outcome(False, f"it listens only on {vip}, and failed when this host last had that address")
+        text = f"it listens only on {vip}, and failed when this host last had that address"
+        return Outcome(False, text, kind=binding.kind)
     return Outcome(True, f"it listens only on {vip}, and is not asked while another host has that address")

@@ -320,7 +320,7 @@ class Tracker:
         """Without them, a new process would take a host for healthy that has only just failed."""
         self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
         bindings = {
-            identify_condition(key.service, self._plans[key.service], key.condition): known
+            identify_condition(key.service, self._plans[key.service], key.condition): known[:3]
             for key, known in self._bindings.items()
         }
         self._memory.keep(BINDINGS, bindings)

@@ -46,6 +46,12 @@ def test_a_failure_at_the_vip_counts_for_a_while_after_the_vip_has_left():
     assert follow(binding, REFUSED, HEALTH, Host(80, [VIP], BACKUP), FIRST_MEMORY)[1].ok
 
 
+@pytest.mark.parametrize("kind", [FailureKind.SILENT, FailureKind.BAD_RESPONSE])
+def test_that_failure_is_a_timeout_or_an_error_as_it_was(kind):
+    binding, _outcome = follow(Binding(VIP), Outcome(False, "", kind=kind), HEALTH, Host(80, [VIP], MASTER), 0.0)
+    assert follow(binding, PASSED, HEALTH, Host(80, [VIP], BACKUP), 1.0)[1].kind is kind
+
+
 def test_a_repeated_failure_at_the_vip_counts_twice_as_long():
     binding, _outcome = follow(Binding(VIP, 0.0, FIRST_MEMORY), ERROR, HEALTH, Host(80, [VIP], BACKUP), 1.0)
     assert binding.memory == 2 * FIRST_MEMORY
