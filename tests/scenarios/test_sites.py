@@ -5,7 +5,8 @@
 import pytest
 
 from .cluster.shortcuts import take_shortcuts
-from .sites import boundary, judge
+from .directors.director import read_config
+from .sites import boundary, judge, mechanisms
 from .sites.regressions import REGRESSIONS
 from .sites.runs import Run
 from .sites.schedule import Fault, Schedule
@@ -22,6 +23,15 @@ def _shortcuts():
 @pytest.mark.parametrize("name", REGRESSIONS)
 def test_an_earlier_fault_stays_fixed(name):
     assert judge.find_violation(REGRESSIONS[name]) == ""
+
+
+@pytest.mark.parametrize("name", mechanisms.MECHANISMS)
+def test_each_mechanism_can_be_turned_off(name):
+    """A patch of a name that is gone raises an error."""
+    mechanism = mechanisms.MECHANISMS[name]
+    text = Site(mechanism.kind).write_short_form(1)
+    with mechanism.change_agent() as replacement:
+        assert replacement is not None or read_config(mechanism.edit_file(text)).document != read_config(text).document
 
 
 @pytest.mark.parametrize("kind", [FLOATING, BALANCED])

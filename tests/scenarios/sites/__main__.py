@@ -8,7 +8,8 @@ from collections import Counter
 
 from .. import seeds
 from ..cluster.shortcuts import take_shortcuts
-from . import boundary, judge, schedule
+from . import boundary, judge, mechanisms, schedule
+from .mechanisms import MECHANISMS
 from .runs import Run
 from .sites import BALANCED, FLOATING
 
@@ -16,7 +17,16 @@ from .sites import BALANCED, FLOATING
 def main():
     parser = seeds.make_parser("sites", __doc__)
     parser.add_argument("--only", choices=(FLOATING, BALANCED), help="draw only floating IPs, or only load balancers")
+    parser.add_argument(
+        "--without",
+        nargs="+",
+        choices=("all", *MECHANISMS),
+        metavar="MECHANISM",
+        help=f"look for a seed in which clients lose more while this is turned off: all, {', '.join(MECHANISMS)}",
+    )
     options = parser.parse_args()
+    if options.without:
+        return _try_mechanisms(options)
     kinds = (options.only,) if options.only else schedule.KINDS
     draw, used = functools.partial(schedule.draw, kinds=kinds), Counter()
 
@@ -30,6 +40,20 @@ def main():
     status = seeds.run(options, draw, find_violation, schedule.shrink, _list_log_lines)
     print("seeds that pass by an exception:", ", ".join(f"{name} {count}" for name, count in (+used).items()) or "none")
     return status
+
+
+def _try_mechanisms(options):
+    """Return the exit status 1 if no seed needs one of them."""
+    unneeded = []
+    for name in MECHANISMS if "all" in options.without else options.without:
+        print(f"without {name}:", flush=True)
+        draw = functools.partial(schedule.draw, kinds=(MECHANISMS[name].kind,))
+        find_need = functools.partial(mechanisms.find_need, name)
+        list_log_lines = functools.partial(mechanisms.list_log_lines, name)
+        if not seeds.run(options, draw, find_need, schedule.shrink, list_log_lines):
+            unneeded.append(name)
+    print("no seed needs:", ", ".join(unneeded) or "none")
+    return int(bool(unneeded))
 
 
 def _list_log_lines(drawn):

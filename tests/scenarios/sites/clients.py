@@ -59,7 +59,9 @@ class Clients:
         if failure and connection:
             server = connection.circumstances or self._network.examine(connection.application)
         if failure:
-            self._network.note(f"CLIENT {client} of {connection and connection.application} since {began:.1f}: {failure}")
+            self._network.note(
+                f"CLIENT {client} of {connection and connection.application} since {began:.1f}: {failure}"
+            )
         results.append(Result(began, self._network.now, client, failure, server))
 
     # the kinds of clients

@@ -13,6 +13,7 @@ from .sites import BALANCED, FLOATING
 CAPACITIES, ERROR_SHARES = (0.1, 0.3, 0.6), (0.8, 0.3, 0.05)
 """By level: the share of all requests that the site can serve, and the share that fails at random."""
 RESTART_TIMES = (0.1, 1.0, 3.0)
+CRASH_INTERVALS = (1.0, 3.0, 8.0)
 TURN_TIME = 20.0
 """Seconds from one host to the next, in what is done to all in turn."""
 
@@ -41,6 +42,21 @@ def _in_turn(run, first, begin, seconds):
 
 def crash(_run, application, _level):
     return _trouble([application], "stopped")
+
+
+def keep_crashing(run, application, level):
+    """systemd restarts it at once each time."""
+    is_over = False
+
+    def restart():
+        if not is_over:
+            application.begin("stopped")
+            run.network.clock.call_later(RESTART_TIMES[0], application.end, "stopped")
+            run.network.clock.call_later(CRASH_INTERVALS[level], restart)
+
+    restart()
+    yield
+    is_over = True
 
 
 def hang(_run, application, _level):
@@ -165,6 +181,7 @@ def show_maintenance_page(run, application, _level):
 
 _COMMON = {
     crash: 4,
+    keep_crashing: 1,
     hang: 4,
     slow_down: 1,
     fail_health_page: 2,

@@ -3,7 +3,7 @@
 """Shrunk schedules in which the short form once did worse than the usual file, or `status` was wrong."""
 
 from .schedule import Fault, Schedule
-from .sites import FLOATING, Site
+from .sites import BALANCED, FLOATING, Site
 
 
 def _make(site, *faults, seed=1):
@@ -11,6 +11,22 @@ def _make(site, *faults, seed=1):
 
 
 REGRESSIONS = {
+    "overload that follows the VIP": _make(Site(), Fault(1, "overload_with_502", 70)),
+    "a site that sheds its load": _make(Site(), Fault(1, "overload_with_503", 70)),
+    "real servers that shed their load": _make(Site(BALANCED), Fault(3.4, "overload_with_503", 78), seed=35),
+    "a maintenance page on one host after the other": _make(Site(), Fault(1, "show_maintenance_page", 40)),
+    "a hang beside a slow front page": _make(Site(features=("slow_front",)), Fault(1, "hang", 70)),
+    "a hang behind an allow-list": _make(Site(FLOATING, "port", ("allow_list_closes",)), Fault(5, "hang", 73)),
+    "keep-alive clients of a failing proxy": _make(
+        Site(features=("front_closes", "deep_health")), Fault(2, "lose_backend", 16)
+    ),
+    "a full proxy": _make(Site(), Fault(1, "fill_up", 70)),
+    "a full proxy that is bound to the VIP": _make(Site(features=("bound",)), Fault(5.44, "fill_up", 15), seed=118),
+    "the backend of proxies that are bound to the VIP": _make(
+        Site(features=("bound", "deep_health")), Fault(1, "fail_shared_backend", 70)
+    ),
+    "a healthy site with a slow front page": _make(Site(features=("slow_front",))),
+    "a healthy site that closes connections for other names": _make(Site(features=("front_closes",))),
     "a health page with another name fails on all hosts": _make(
         Site(FLOATING, "status"), Fault(1, "fail_all_health_pages", 30)
     ),
