@@ -14,10 +14,6 @@ from .problem import Finding, make_finding
 from .succession import Lineage, Record, Standing
 
 REPLICA_REMEDY = "promote it. If it is half of a pair, write `same_data: true`"
-_GRANT_REMEDY = (
-    "grant the check's account REPLICATION CLIENT (MariaDB: SLAVE MONITOR), or write `same_data: true` if the servers"
-    " replicate from each other"
-)
 
 
 class Party(NamedTuple):
@@ -62,10 +58,15 @@ def report_vacancy(subject: str, claimant: Party, standing: Standing, record: Re
     return make_finding("primary-unknown", subject, cause, remedy)
 
 
-def report_untold(subject: str, names: str) -> Finding:
-    """Report servers on which the check's account lacks its grant."""
-    cause = f"{subject}: {names} {Standing.UNTOLD.value}, so writes will not move there by themselves"
-    return make_finding("role-unchecked", subject, cause, _GRANT_REMEDY)
+def report_untold(subject: str, server: Party) -> Finding:
+    """Report a server that accepts writes beside the primary, and on which the check's account lacks its grant."""
+    cause = f"{subject}: {server.name} {Standing.UNTOLD.value}, so writes will not move there by themselves"
+    grant = server.lineage.grant if server.lineage is not None else ""
+    remedy = (
+        f"run `GRANT {grant} ON *.* TO` the check's account. If the servers replicate from each other, you may write"
+        " `same_data: true` instead"
+    )
+    return make_finding("role-unchecked", subject, cause, remedy)
 
 
 def report_lag(subject: str, replica: Party, record: Record) -> Finding:

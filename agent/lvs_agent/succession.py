@@ -48,6 +48,10 @@ class Lineage(NamedTuple):
     """The position at which it got its name, if it still knows that."""
     is_connecting: bool = False
     """MySQL: its replication runs, but does not reach the source."""
+    grant: str = ""
+    """With hides_sources: the privilege that the account lacks."""
+    is_durable: bool = False
+    """Redis: it has keys and an append-only file, so a restart has cost it its position, but not its data."""
 
     def descends_from(self, other: Lineage | None) -> bool:
         """Return whether this server was promoted from a copy of the other one, however old."""
@@ -59,10 +63,13 @@ class Lineage(NamedTuple):
     def count_missing(self, position: Position | None, owner: Lineage | None) -> int:
         """Return how much this server lacks of a position that another one had; 0 if either tells none.
 
-        PostgreSQL counts on after a fork, so on another timeline only what it has inherited is the owner's.
+        PostgreSQL counts on after a fork, so on another timeline only what it has inherited is the owner's. Redis
+        also forgets its name while it runs, after an hour without replicas, and then keeps only its offset.
         """
         if position is None or self.position is None:
             return 0
+        if self.parent == "" and self.inherited is None:
+            return 0 if self.is_durable else max(0, position.total - self.position.total)
         has_forked = owner is not None and self.timeline > owner.timeline and self.inherited is not None
         return position.count_missing(self.inherited, None if has_forked else self.position)
 
@@ -135,6 +142,8 @@ class HostReport(NamedTuple):
     record: Record
     witness: Witness | None = None
     has_peer: bool = False
+    has_lagged: bool = False
+    """Its database has not kept up for LAG_TIME."""
 
 
 class Standing(enum.Enum):

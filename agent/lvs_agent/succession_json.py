@@ -43,17 +43,18 @@ def load_record(document: Any) -> Record:
 def dump_report(report: HostReport) -> dict[str, Any]:
     """As `dump_record`."""
     witness = report.witness and {**report.witness._asdict(), "lineage": _dump_lineage(report.witness.lineage)}
-    return {"record": dump_record(report.record), "witness": witness, "has_peer": report.has_peer}
+    return {**report._asdict(), "record": dump_record(report.record), "witness": witness}
 
 
 def load_report(document: Any) -> HostReport:
     """As `load_record`."""
     witness = None
     if (row := document["witness"]) is not None:
-        flags = (bool(row[key]) for key in ("is_equal", "is_promoted", "is_unasked"))
-        witness = Witness(bool(row["claims"]), _load_lineage(row["lineage"]), *flags)
+        signs = (bool(row[key]) for key in ("is_equal", "is_promoted", "is_unasked"))
+        witness = Witness(bool(row["claims"]), _load_lineage(row["lineage"]), *signs)
         witness = witness._replace(is_read_only=bool(row.get("is_read_only")))
-    return HostReport(load_record(document["record"]), witness, bool(document["has_peer"]))
+    flags = bool(document["has_peer"]), bool(document.get("has_lagged"))
+    return HostReport(load_record(document["record"]), witness, *flags)
 
 
 def _dump_lineage(lineage: Lineage | None) -> dict[str, Any] | None:
@@ -77,6 +78,8 @@ def _load_lineage(document: Any) -> Lineage | None:
         _load_position(document.get("position")),
         _load_position(document.get("inherited")),
         bool(document.get("is_connecting")),
+        str(document.get("grant", "")),
+        bool(document.get("is_durable")),
     )
 
 

@@ -41,7 +41,7 @@ def mysql(number, *sources, base=PRIMARY, **more):
 
 
 def ungranted(number, base=PRIMARY):
-    return mysql(number, base=base, hides_sources=True)
+    return mysql(number, base=base, hides_sources=True, grant="SLAVE MONITOR")
 
 
 FAILOVERS = {  # the primary, its replica, that after its promotion, and the primary as it returns
@@ -304,6 +304,13 @@ def test_an_ordinary_command_sends_no_write_to_a_server_that_may_be_a_replica(is
             assert one.request("drain", server=R1, floor=0)["ok"]
             databases.responses[1] = UNREACHABLE
             assert 2 not in databases.watch(2 * TIMEOUT)
+
+
+def test_the_missing_grant_is_named(is_floating):
+    with start(is_floating=is_floating, db1=ungranted(1), db2=ungranted(2)) as databases:
+        databases.site.run(5)
+        (problem,) = databases.site.directors[1].read_status()["problems"]
+        assert "GRANT SLAVE MONITOR ON" in problem["remedy"]
 
 
 def test_a_descendant_does_not_undo_an_operator_s_choice(is_floating):

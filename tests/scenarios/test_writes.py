@@ -8,9 +8,11 @@ from pathlib import Path
 import pytest
 
 from lvs_agent import succession_json
+from lvs_agent.succession import Lineage
 
+from .directors.files import R1, R2
 from .writes import histories
-from .writes.databases import KINDS, Mysql
+from .writes.databases import KINDS, Mysql, locate, pass_check
 from .writes.histories import History
 
 WITH_PROMOTION = ["PostgreSQL", "Redis", "MySQL"]
@@ -65,7 +67,7 @@ def test_a_standby_without_replication_is_reported_and_its_promotion_moves_nobod
     with begin(kind, is_floating) as world:
         assert read_problems(world) == {}
         assert play(world, ("break", 2, 15)) == 1
-        assert "no failover" in read_problems(world)["replica-behind"]
+        assert read_problems(world)["replica-behind"].count("no failover") == 2  # each director says so
         assert play(world, ("promote", 2, 8), ("restart", 1, 8)) == 1
 
 
@@ -98,6 +100,17 @@ def test_an_empty_primary_gets_no_writes_and_the_standby_may_be_promoted(kind, i
         assert play(world, ("start", 2, 3), ("promote", 2, 5)) == 2
 
 
+def test_a_master_that_hears_of_a_promotion_before_it_sees_it_does_not_elect_the_empty_primary():
+    with begin("MySQL", is_floating=False) as world:
+        play(world, ("wipe", 1, 10))
+        master = world.directors.site.directors[0]
+        run_check, outcomes = master.run_check, {R1: world.ask(0, 0), R2: world.ask(0, 1)}
+        master.run_check = lambda check: (0.01, outcomes[check.endpoint.address])
+        assert play(world, ("promote", 2, 3)) is None
+        master.run_check = run_check
+        assert play(world, ("mend", 2, 3)) == 2
+
+
 @both_ways
 def test_a_deliberate_restore_needs_one_command_and_the_next_promotion_none(is_floating):
     with begin("PostgreSQL", is_floating) as world:
@@ -110,6 +123,20 @@ def test_a_deliberate_restore_needs_one_command_and_the_next_promotion_none(is_f
 def test_a_promotion_may_reuse_the_timeline_of_a_rejected_backup(is_floating):
     with begin("PostgreSQL", is_floating) as world:
         assert play(world, ("restore", 2, 8), ("rejoin", 2, 5), ("crash", 1, 2), ("promote", 2, 4)) == 2
+
+
+@both_ways
+@pytest.mark.parametrize("has_restarted", [False, True], ids=["its backlog expires", "it restarts from its log"])
+def test_a_redis_that_only_forgets_its_name_keeps_its_clients(is_floating, has_restarted):
+    with begin("Redis", is_floating) as world:
+        play(world, ("break", 2, 5))
+        primary = world.databases[0]
+        offset = 0 if has_restarted else len(primary.log)
+        lineage = Lineage("new", parent="", position=locate("new", offset), is_durable=has_restarted)
+        primary.tell = lambda: pass_check(lineage)
+        world.run(5)
+        assert play(world) == 1
+        assert "writes-missing" not in read_problems(world)
 
 
 @both_ways

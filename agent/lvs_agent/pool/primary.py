@@ -262,7 +262,8 @@ def _take_opinion(own: Election, opinion: Opinion | None, sightings: Mapping[str
         return own.primary, own.record
     told, advised = opinion.record, sightings[opinion.record.primary]
     record = _merge_records(own.record, told) if told.primary == own.record.primary else told
-    may_serve = advised.role is Role.NOT_ASKED or (advised.is_steady and not advised.is_read_only)
+    is_unpromoted = advised.is_replica and told.lineage is not None and not told.is_of_pair
+    may_serve = advised.role is Role.NOT_ASKED or (advised.is_steady and not (advised.is_read_only or is_unpromoted))
     if may_serve and opinion.tenure is not None:
         return told.primary, record
     if told.primary == own.record.primary:

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ..position import Position, has_more
 from ..server_role import Role, TrackedRole
 from ..succession import (
+    LAG_TIME,
     MISSING_TIME,
     PROMOTION_TIME,
     HostReport,
@@ -59,6 +60,7 @@ class Host(NamedTuple):
     """None unless it passes."""
     kept_up_at: float = math.inf
     """When its database last was no replica that lags."""
+    has_lagged: bool = False
     marks: tuple[Mark, ...] = ()
     elected_at: float = math.inf
     """When this process first confirmed the present term as master."""
@@ -80,7 +82,7 @@ class Host(NamedTuple):
     @property
     def report(self) -> HostReport:
         """What the other hosts and the disk get."""
-        return HostReport(self.record, self.witness, self.has_peer)
+        return HostReport(self.record, self.witness, self.has_peer, self.has_lagged)
 
 
 class View(NamedTuple):
@@ -101,7 +103,7 @@ def begin(stored: HostReport | None, now: float, *, was_master: bool, is_first: 
 
     is_first: it is the first of the directors, and so the operator's choice before any election.
     """
-    record, _witness, has_peer = stored or HostReport(Record())
+    record, has_peer = (stored.record, stored.has_peer) if stored else (Record(), False)
     if was_master and record.primary != HERE:  # an agent that stores no record has elected it
         record = Record(HERE, record.term + 1)
     has_doubt = has_peer if record.primary else not is_first
@@ -125,6 +127,7 @@ def follow(before: Host, view: View, now: float) -> Host:
     record = _learn_of_successor(before.record, view)
     standing = _judge(record, witness, view) if claims else None
     has_lasted = view.master_heard_at >= since + RIVALRY_TIME
+    kept_up_at = min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now
     host = before._replace(
         record=record,
         witness=witness,
@@ -133,7 +136,8 @@ def follow(before: Host, view: View, now: float) -> Host:
         served_at=served_at,
         is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_lasted,
         standing=standing,
-        kept_up_at=min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now,
+        kept_up_at=kept_up_at,
+        has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
         predecessor=_find_predecessor(before.predecessor, record, view.reports),
         alone_since=None if view.reports else before.alone_since or record.position,
     )

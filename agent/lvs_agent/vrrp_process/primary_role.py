@@ -20,7 +20,7 @@ from .. import primary_advice
 from ..ipc import messages
 from ..problem import Finding, make_finding
 from ..server_role import Role, keeps_clients
-from ..succession import LAG_TIME, HostReport, Record, Standing, has_deposed, is_of_master
+from ..succession import HostReport, Record, Standing, has_deposed, is_of_master
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
 from ..vrrp.planned import STANDBY
@@ -200,12 +200,15 @@ class PrimaryRole:
         if refusal is not None and not has_master:
             yield primary_advice.report_vacancy(name, own, refusal, record)
         elif refusal is Standing.UNTOLD:
-            yield primary_advice.report_untold(name, own.name)
+            yield primary_advice.report_untold(name, own)
         elif host.is_rival:
             master = primary_advice.Party(text(router.heard_source), record.lineage if record.primary != HERE else None)
             yield primary_advice.report_rival(name, own, master)
-        elif has_master and record.primary != HERE and now > host.kept_up_at + LAG_TIME:
+        elif has_master and host.has_lagged:
             yield primary_advice.report_lag(name, own, record)
+        for peer, report in self._read_view(router).reports.items() if self._is_master(router) else ():
+            if report.has_lagged and report.witness is not None:
+                yield primary_advice.report_lag(name, primary_advice.Party(peer, report.witness.lineage), record)
         if record.missing and record.primary == HERE:
             yield primary_advice.report_loss(name, own.name, record)
 

@@ -28,6 +28,8 @@ from unpacked_servers import CONDA
 
 EVENTS = ("crash", "return", "power cut", "rebuild", "switchover", "backup", "standby", "restart")
 """The first server crashes, so the order of the list favours it while it is stale."""
+MISHAPS = ("old backup", "idle promotion", "empty primary", "partition")
+"""In each, a server accepts writes without having the data."""
 
 
 class Operated(shipped.Group):
@@ -132,6 +134,22 @@ class Operated(shipped.Group):
     def open_all(self):
         """Give the servers the defaults again that a switchover has changed, as their next restart would."""
 
+    def revive(self, host):
+        """Start a stopped replica from an old backup of the primary, without replication."""
+        raise NotImplementedError
+
+    def start_empty(self, host):
+        """Start a host without data, as configuration management would."""
+        raise NotImplementedError
+
+    def break_replication(self, host):
+        """The replica goes on trying to connect."""
+        raise NotImplementedError
+
+    def detach(self, host):
+        """Promote a replica, whatever it has."""
+        raise NotImplementedError
+
     @abstractmethod
     def promote(self):
         """Replace the primary, which is dead."""
@@ -146,6 +164,7 @@ class Operated(shipped.Group):
 
 
 class Postgresql(Operated, shipped.Postgresql):
+    events = (*EVENTS, *MISHAPS)
     session, administrator = PostgresqlSession, "postgres"
     rules = ("host all lvs all scram-sha-256", "host all,replication all all trust", "local all all trust")
     lock_query = "begin; lock table numbers in share mode"
@@ -161,8 +180,27 @@ class Postgresql(Operated, shipped.Postgresql):
 
     def promote(self):
         (replica,) = self.list_others(self.primary)
-        assert self.ask(replica, "select pg_promote()") == ["t"]
+        self.detach(replica)
         self.primary = replica
+
+    def detach(self, host):
+        assert self.ask(host, "select pg_promote()") == ["t"]
+
+    def revive(self, host):
+        """What it had at its stop is the backup, and its recovery ends on a new timeline."""
+        (self.folder / host.name / "standby.signal").rename(self.folder / host.name / "recovery.signal")
+        (self.folder / host.name / "postgresql.auto.conf").write_text("restore_command = 'false'")
+        self.start(host)
+        becomes(lambda: self.is_writable(host), True, START_LIMIT)
+
+    def start_empty(self, host):
+        self._run(host, "initdb", "-U", "postgres", "-E", "UTF8", "--locale=C", "--wal-segsize=1")
+        (self.folder / host.name / "pg_hba.conf").write_text("\n".join(self.rules))
+        self.start(host)
+        self.add_accounts(host)
+
+    def break_replication(self, host):
+        self.ask(host, "alter system set primary_conninfo = 'host=127.0.0.1 port=1'", "select pg_reload_conf()")
 
     def join(self, host):
         self._run(host, "pg_basebackup", "-h", self.addresses[self.primary], "-U", "postgres", "-R", "-c", "fast")
@@ -179,6 +217,7 @@ class Postgresql(Operated, shipped.Postgresql):
 
 
 class Patroni(Postgresql, shipped.Patroni):
+    events = EVENTS
     short_form = shipped.Patroni.short_form
     stop_signal = signal.SIGTERM
     haproxy_check = "option httpchk OPTIONS /primary\n default-server port 8008 check-ssl verify none"
@@ -204,11 +243,13 @@ class Patroni(Postgresql, shipped.Patroni):
 class Mysql(Operated, shipped.Mysql):
     """A source and its replica, on which `read_only` is off too."""
 
+    events = (*EVENTS, *MISHAPS)
     session, administrator = MysqlSession, "root"
     grant = "replication client"
     lock_query = "flush tables with read lock"
     writable_query = "select not @@read_only"
     options = ("--gtid-mode=on", "--enforce-gtid-consistency")
+    password_query = "change replication source to source_password = '{}'"
     follow_query = (
         "change replication source to source_host = '{}', source_user = 'copy', source_password = 'copy',"
         " source_ssl = 1, source_auto_position = 1, source_connect_retry = 1, source_retry_count = 86400"
@@ -268,8 +309,22 @@ class Mysql(Operated, shipped.Mysql):
         (replica,) = self.list_others(self.primary)
         applied = "has read all relay log"
         assert wait(lambda: applied in self.administer(replica, "show processlist"), START_LIMIT) is not None
-        self.ask(replica, "stop replica", "reset replica all", "set global read_only = off")
+        self.detach(replica)
         self.primary = replica
+
+    def detach(self, host):
+        self.ask(host, "stop replica", "reset replica all", "set global read_only = off")
+
+    def revive(self, host):
+        shutil.rmtree(self.folder / host.name)
+        self.start_empty(host)
+
+    def start_empty(self, host):
+        self.restore(host)
+        self.start(host)
+
+    def break_replication(self, host):
+        self.ask(host, "stop replica", self.password_query.format("wrong"), "start replica")
 
     def switch_over(self):
         former = self.primary
@@ -287,6 +342,7 @@ class Mariadb(Mysql):
     grant = "slave monitor"
     server = ("mariadbd", *MARIADB)
     options = ("--log-bin=binlog", "--log-slave-updates")
+    password_query = "change master to master_password = '{}'"
     follow_query = (
         "change master to master_host = '{}', master_user = 'copy', master_password = 'copy',"
         " master_use_gtid = slave_pos, master_connect_retry = 1"
@@ -318,7 +374,7 @@ class MysqlWithoutGrant(Mysql):
 class Equals(Mysql):
     """Nobody promotes a server. `primary` is the one that the database's own client uses."""
 
-    are_equal = True
+    events, are_equal = EVENTS, True
 
     def promote(self):
         self.primary = self.list_others(self.primary)[0]
@@ -346,7 +402,10 @@ class Equals(Mysql):
 class MysqlPair(Equals):
     """Each replicates from the other."""
 
-    is_pair = True
+    events, is_pair = (*EVENTS, "broken pair"), True
+
+    def mend_replication(self, host):
+        self.ask(host, "stop replica", self.password_query.format("copy"), "start replica")
 
     def create(self):
         super().create()
@@ -466,7 +525,7 @@ class Redis(Operated):
     """Three servers, each with a Sentinel beside it."""
 
     size, session = 3, RedisSession
-    overlap = 1.0
+    events, overlap = (*EVENTS, "idle promotion"), 1.0
     lock_query = "client pause 600000 write"
     short_form = {"type": "redis"}  # noqa: RUF012
     haproxy_check = "option tcp-check\n tcp-check send info\\ replication\\r\\n\n tcp-check expect string role:master"
@@ -490,6 +549,12 @@ class Redis(Operated):
     def start(self, host):
         self.launch(host, f"{CONDA}/redis/bin/redis-server", f"{self.folder}/{host.name}/conf")
         becomes(lambda: self.administer(host, "ping"), "PONG", START_LIMIT)
+
+    def break_replication(self, host):
+        self.ask(host, "config set masterauth wrong", "config set masteruser nobody", "client kill type master")
+
+    def detach(self, host):
+        self.ask(host, "replicaof no one")
 
     def _ask_sentinel(self, host, query):
         try:

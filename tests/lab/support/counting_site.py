@@ -13,6 +13,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -23,6 +24,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from counted_databases import MISHAPS
 from mortal_agents import Agents, Guest, Installation
 from netns import SLOWER, Host, becomes, bridge, plug, wait
 from numbered_rows import Row, Writer
@@ -37,9 +39,11 @@ JUDGED = ("services", "track")
 OWN, HAPROXY, HAPROXY_ADDRESS = "own client", "HAProxy", "10.0.0.8"
 DOWNTIME, LOCK_TIME = 3, 5
 """Seconds for which a restart and a backup last."""
+AGE, OUTAGE = 5, 20
+"""Seconds of writes that an old copy lacks, and seconds for which a primary is away: more than primary_timeout."""
 STEADY_ROWS = 30
 """An event is over when each client has written that many rows since. That is longer than any check needs to pass."""
-LIMIT = 600
+LIMIT = 900
 """Seconds for one database on a quiet machine."""
 HAPROXY_CONF = """defaults
  mode tcp
@@ -199,9 +203,13 @@ class Site:
     def run(self, event: str) -> None:
         """Cause an event, and add its line to the table."""
         self.event = event
-        if event in ("crash", "switchover", "restart"):
+        if event in ("crash", "switchover", "restart", *MISHAPS):
             self.group.await_replicas()
-        if self.group.are_equal and event in ("crash", "backup", "standby", "restart") and not self._is_gathered():
+        if (
+            self.group.are_equal
+            and event in ("crash", "backup", "standby", "restart", "broken pair")
+            and not self._is_gathered()
+        ):
             self._gather()
             self._await_writes()
         print(time.strftime("%T"), event)
@@ -289,6 +297,72 @@ class Site:
 
     def _cause_restart(self) -> None:
         self.group.restart_primary(DOWNTIME)
+
+    def _cause_old_backup(self) -> None:
+        host = self.group.list_others(self.group.primary)[0]
+        self.group.stop(host)
+        time.sleep(AGE)
+        self.group.revive(host)
+        self._await_writes()
+        self.group.rebuild(host)
+
+    def _cause_idle_promotion(self) -> None:
+        """A replica that gets nothing is promoted beside the working primary."""
+        host = self.group.list_others(self.group.primary)[0]
+        self.group.break_replication(host)
+        self._await_problem("does not keep up")
+        self.group.detach(host)
+        self._await_writes()
+        self.group.rebuild(host)
+
+    def _cause_empty_primary(self) -> None:
+        host = self.group.primary
+        self.group.kill(host)
+        self._excused_until = time.monotonic()
+        shutil.rmtree(self.group.folder / host.name)
+        time.sleep(OUTAGE)
+        self.group.start_empty(host)
+        self._await_problem("has lost writes")
+        self._promote_replica()
+        self._await_writes()
+        self.group.rebuild(host)
+
+    def _cause_partition(self) -> None:
+        """The primary's host keeps its carrier, so it stays master of the floating IP."""
+        host = self.group.primary
+        subprocess.run(["ip", "link", "set", host.cables[0], "nomaster"], check=True)
+        self._excused_until = time.monotonic()
+        time.sleep(AGE)
+        self._promote_replica()
+        self._await_writes()
+        subprocess.run(["ip", "link", "set", host.cables[0], "master", "br0"], check=True)
+        self._await_problem("accepts writes too")
+        self.group.rebuild(host)
+
+    def _cause_broken_pair(self) -> None:
+        """The other half cannot log in, and then the primary restarts. Rows on that half would reach this one later."""
+        host, (other,) = self.group.primary, self.group.list_others(self.group.primary)
+        begin = time.monotonic()
+        self.group.break_replication(other)
+        self._await_problem("does not keep up")
+        self.group.stop(host)
+        time.sleep(DOWNTIME)
+        self.group.start(host)
+        self._await_writes()
+        for route in JUDGED:
+            if any(row.server == other.name for writer in self.writers[route] for row in writer.list_since(begin)):
+                self._note_fault(route, f"{other.name} takes writes without the earlier ones")
+        self.group.mend_replication(other)
+
+    def _promote_replica(self) -> None:
+        (replica,) = self.group.list_others(self.group.primary)
+        self.group.detach(replica)
+        self.group.primary = replica
+
+    def _await_problem(self, words: str) -> None:
+        for route in JUDGED:
+            if wait(lambda route=route: words in str(self.agents[route].list_problems()), 30, 1) is None:
+                self._note_fault(route, f"status does not say {words!r}")
 
 
 def _make_page(port: int, is_up) -> ThreadingHTTPServer:

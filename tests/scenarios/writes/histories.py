@@ -11,7 +11,7 @@ import random
 from typing import NamedTuple
 
 from ..test_one_primary import UNREACHABLE
-from .databases import KINDS, REFUSED, Redis
+from .databases import KINDS, REFUSED, RESYNC_TIME, Redis
 from .directors import STEP, Agents, FloatingIp, Service
 
 LAST_MOMENT = 4.5
@@ -128,8 +128,10 @@ class World:
             return "an operator has promoted it"
         if self.acknowledged[row] >= self.written_at - LAST_MOMENT:
             return "replication is asynchronous"
-        # A Redis that starts as a replica throws its data away.
-        keepers = (one for one in self.databases if not isinstance(one, Redis) or self._is_present(one))
+        keepers = self.databases
+        if isinstance(database, Redis):  # it waits only for the replicas that it had: one that returns is overwritten
+            was_alone = self.now <= self._isolated_at.get(database, 0) + RESYNC_TIME
+            keepers = [one for one in keepers if self._is_present(one) and not was_alone]
         return "" if any(row in one.rows for one in keepers) else "no server has it"
 
     def apply(self, verb, index):
@@ -159,7 +161,8 @@ class World:
 
     def _replace_data(self, verb, database):
         source = self.writer
-        if verb == "rejoin" and (database is source or not source.is_up):
+        can_copy = database is not source and source.is_up and self.has_path(database.number - 1, source.number - 1)
+        if verb == "rejoin" and not can_copy:
             return
         database.stop()
         self.promoted.pop(database, None)

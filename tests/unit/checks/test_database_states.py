@@ -130,6 +130,11 @@ REDIS = {
         "role:master master_replid:b master_replid2:a total_net_repl_input_bytes:0 | cmdstat_slaveof:calls=1,usec=9",
         Lineage("b", parent="a"),
     ),
+    "with its log": (
+        "role:master master_replid:a aof_enabled:1 db0:keys=5,expires=0",
+        Lineage("a", parent="", is_durable=True),
+    ),
+    "with an empty log": ("role:master master_replid:a aof_enabled:1", Lineage("a", parent="")),
     "with offsets": (
         "role:master master_replid:b master_replid2:a master_repl_offset:9 second_repl_offset:6",
         Lineage(
@@ -212,8 +217,8 @@ SOURCES = {
         Lineage("2", ("1", "3"), is_connecting=True),
     ),
     "stopped": ((MARIADB, DENIED, encode_result(("Yes", "No", "1"), columns=OLD_COLUMNS)), Lineage("2", ("1",), True)),
-    "MariaDB without the grant": ((MARIADB, DENIED, DENIED), Lineage("2", hides_sources=True)),
-    "MySQL without the grant": ((MYSQL, DENIED, UNKNOWN), Lineage("2", hides_sources=True)),
+    "MariaDB without the grant": ((MARIADB, DENIED, DENIED), Lineage("2", hides_sources=True, grant="SLAVE MONITOR")),
+    "MySQL without the grant": ((MYSQL, DENIED, UNKNOWN), Lineage("2", hides_sources=True, grant="REPLICATION CLIENT")),
 }
 
 

@@ -76,7 +76,8 @@ def examine_node(*, asks_role: bool) -> Generator[str, Rows, Node]:
     for query in MARIADB_SOURCES if is_mariadb else MYSQL_SOURCES:
         if (channels := (yield query)) is not None:
             return _judge_channels(Lineage(name, position=position), channels)
-    return Node(lineage=Lineage(name, hides_sources=True, position=position))
+    grant = "SLAVE MONITOR" if is_mariadb else "REPLICATION CLIENT"
+    return Node(lineage=Lineage(name, hides_sources=True, position=position, grant=grant))
 
 
 def _read_mariadb_gtids(text: str) -> Position:

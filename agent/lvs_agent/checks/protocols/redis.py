@@ -127,7 +127,9 @@ def _judge_role(fields: dict[str, str]) -> Outcome:
         return Outcome(True, "it is a primary of Redis Cluster", is_equal=True)
     former = _get_former_name(fields)
     inherited = _read_offset(former, fields.get("second_repl_offset", ""), is_next=True)
-    lineage = Lineage(name, parent=former if _was_replica(fields) else "", position=position, inherited=inherited)
+    is_durable = fields.get("aof_enabled") == "1" and "keys" in fields.values()  # as in db0:keys=5
+    parent = former if _was_replica(fields) else ""
+    lineage = Lineage(name, parent=parent, position=position, inherited=inherited, is_durable=is_durable)
     return Outcome(True, "it is the primary", lineage=lineage if name else None)
 
 
