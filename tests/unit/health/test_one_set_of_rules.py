@@ -29,7 +29,7 @@ ONLY_IN_PLAYS = {
         " unprepared-real-server no-address unknown-host unknown-variable unread-variables"
         " unknown-network unreachable-from-servers vrid-changes announced-family"
     ),
-    "it judges a key of the short form": "keyword-without-effect pair-or-replica silent-network track-fails-closed track-without-tls tracks-differ",
+    "it judges a key of the short form": "keyword-without-effect silent-network track-fails-closed track-without-tls tracks-differ",
     "it judges a guess of the short form, for which doctor has probe-inconclusive": "client-port-unknown",
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
     "it judges the sysctls that the role sets": "udp-weakens-tcp",

@@ -74,18 +74,8 @@ def test_keepalived_cannot_ask_redis(key):
 
 
 @pytest.mark.parametrize("key", ["services", "track"])
-@pytest.mark.parametrize(
-    ("text", "is_warned"),
-    [
-        ("type: mysql, login: lvs", True),
-        ("type: mysql, login: lvs, same_data: false", False),
-        ("type: mysql, login: lvs, same_data: true", False),
-        ("type: mysql, MYSQL_CHECK: {}", False),
-        ("type: postgresql, login: lvs", False),
-    ],
-)
-def test_a_play_says_what_a_pair_of_mysql_servers_needs(key, text, is_warned):
-    assert ("pair-or-replica" in [warning.code for warning in expand_block(key, text).warnings]) is is_warned
+def test_mysql_draws_no_warning_before_its_account_is_tested(key):
+    assert not expand_block(key, "type: mysql, login: lvs").warnings
 
 
 def test_a_script_beside_a_database_does_not_let_its_replica_have_the_vip():

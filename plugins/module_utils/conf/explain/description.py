@@ -44,15 +44,6 @@ over. With a host to ping in each network, the director that reaches more of the
 + vip: [192.0.2.80/24, 10.1.0.254/24]
 + track: {ping: [192.0.2.254, 10.1.0.10]}
 
-@ pair-or-replica
-A MySQL replica accepts writes by default, and so does each half of a pair that replicates in both directions. A write
-to a replica is lost, so clients move only to a server that the check knows to be half of a pair, or to be promoted. It
-needs a grant to see the replication. `same_data: false` relies on the check, and `same_data: true` on your word.
-- vip: 192.0.2.80
-- track: {type: mysql, login: lvs}
-+ vip: 192.0.2.80
-+ track: {type: mysql, login: lvs, same_data: false}
-
 @ keyword-without-effect
 A default of the service's type, or another keyword, limits what this keyword does. Most defaults give way by
 themselves. This one stays, because clients could be lost without it. Write it or its opposite to end the warning.

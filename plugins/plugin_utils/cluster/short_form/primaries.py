@@ -16,12 +16,10 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.rea
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType
 
 _PRIMARY_PAGE = re.compile(r"/?(primary|leader|master|read-write)")
 """Those of Patroni."""
-_PAIR_HARM = "writes move to a second writable server only if the check can see that the two replicate from each other"
 _OTHER_RULES = (
     "floor",
     "fail_open",
@@ -43,12 +41,6 @@ def has_one_primary(kind: ServiceType | None, written: Block, *, has_keepalived:
     if written.get("lvs_sched", "fo") != "fo":
         return False
     return _asks_like_its_type(kind, written) or _asks_for_primary(written)
-
-
-def warn_of_pair(reading: Reading, kind: ServiceType | None, written: Block, path: str) -> None:
-    """For a block with one_primary. Without a grant, half of a pair looks like a replica, and so is not elected."""
-    if kind and kind.pair_remedy and "same_data" not in written and _asks_like_its_type(kind, written):
-        reading.warn("pair-or-replica", path, _PAIR_HARM, kind.pair_remedy)
 
 
 def limit_wrong_replies(written: Block, word: str) -> Block:

@@ -42,8 +42,6 @@ class ServiceType(NamedTuple):
     """Whether only one of its servers accepts writes, and its check can ask which."""
     needs_login: bool = False
     """Whether the check can ask that only with an account."""
-    pair_remedy: str = ""
-    """What lets the check tell two servers that replicate from each other from a primary and its replica."""
     is_resolver: bool = False
     """Whether its servers may depend on an upstream."""
 
@@ -116,8 +114,6 @@ TYPES = {
         ask=partial(checks.ask_database, "select 1 from dual where concat(@@global.read_only) in ('0', 'OFF')"),
         check_keys=_ACCOUNT,
         needs_login=True,
-        pair_remedy="grant the account REPLICATION CLIENT (MariaDB: SLAVE MONITOR), and add `same_data: false`, as also"
-        " for Galera and Group Replication. For a pair without the grant, add `same_data: true`",
     ),
     "redis": _DATABASE._replace(
         port=6379, check="REDIS_CHECK", ask=checks.ask_with_account, check_keys=("login", "password")

@@ -95,8 +95,6 @@ def _read_item(reading: Reading, written: object, path: str, vips: Sequence[str]
         return []
     _require_values(reading, kind, written, path)
     has_one_primary = primaries.has_one_primary(kind, written, has_keepalived=reading.has_keepalived)
-    if has_one_primary:
-        primaries.warn_of_pair(reading, kind, written, path)
     return [Service(kind, written, path, _list_addresses(reading, written, path, vips), has_one_primary)]
 
 

@@ -61,7 +61,6 @@ def add_trackers(
         may_elect = may_yield and "weight" not in track.written and not track.fails_open
         if may_elect and primaries.has_one_primary(kind, track.written, has_keepalived=reading.has_keepalived):
             defaults["one_primary"] = True
-            primaries.warn_of_pair(reading, kind, track.written, track.path)
         written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
         _extend(keywords, _add_tracker(reading, config, track, written, own_name))
     return keywords
