@@ -187,6 +187,7 @@ class ActionModule(ScopedAction):
             "directors": directors,
             "real_servers": memberships,
             "unchecked_sites": [host for host, one in total.documents.items() if upgrade_steps.has_unchecked_site(one)],
+            "sooner_resets": [host for host, one in total.documents.items() if upgrade_steps.resets_sooner(one)],
             "expected": _describe_clusters(known, total, directors),
             "behaviour": screen.describe_clusters(known, total),
             "refused": {name: "\n".join(errors) for name, errors in refused.items()},

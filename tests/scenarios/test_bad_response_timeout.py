@@ -55,10 +55,10 @@ def watch(site, seconds):
     return seen
 
 
-def test_a_web_server_has_time_to_finish_and_leaves_within_30_seconds():
+def test_a_web_server_has_time_to_finish_and_leaves_after_9_seconds():
     with start("redispatch", "bad_response_grace 4") as site:
         director, site.faults[R1] = site.directors[0], ERROR
-        assert None not in watch(site, 28)
+        assert None not in watch(site, 9)
         site.run(2)
         assert read_weight(director) is None
         assert director.peek("checker")["services"][0]["servers"][0]["reasons"] == ["down", "clients-moved"]

@@ -124,7 +124,7 @@ class Director:
     is_guarded: it has a service manager, without which no change is watched or reverted.
     is_idle: it has no engine, no VIP and no IPVS service, not even another tool's.
     lacks_version: it needs the agent's files.
-    has_unchecked_site: see upgrade_steps.py.
+    has_unchecked_site, resets_sooner: see upgrade_steps.py.
     changes_engine: it runs another engine than the cluster configuration gives it.
     wants_agent: the cluster configuration gives it the agent.
     overrides: its drains and run-time weights in words. None if no agent runs.
@@ -156,6 +156,7 @@ class Director:
     is_idle: bool = False
     lacks_version: bool = False
     has_unchecked_site: bool = False
+    resets_sooner: bool = False
     changes_engine: bool = False
     wants_agent: bool = False
     overrides: frozenset[str] | None = None

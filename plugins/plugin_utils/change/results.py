@@ -347,6 +347,7 @@ class Run:
             is_idle=bool(report) and not (report["engine"] or report["holds"] or report["table"] or standing.engine),
             lacks_version=bool(inspection.get("lacks_version")),
             has_unchecked_site=host in self._check.get("unchecked_sites", ()),
+            resets_sooner=host in self._check.get("sooner_resets", ()),
             changes_engine=self.kind is not Kind.ROLLBACK
             and standing.engine not in ("", self._read(host, "lvs_health_first").get("engine")),
             wants_agent=bool(inspection.get("version")),

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import HttpGet, effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 
 if TYPE_CHECKING:
@@ -16,6 +16,10 @@ if TYPE_CHECKING:
 _FRONT_PAGE = (
     "errors at / no longer move the VIP, and are only reported. If your health page does not fail when the site does,"
     " add `probe: {path: /}` to `track`"
+)
+_SOONER_RESET = (
+    "an undrained server whose health page gives errors now loses its connections after about 9 s instead of 28. If"
+    " your deploys rely on the longer time, add `bad_response_timeout: 24` to the service"
 )
 
 
@@ -29,10 +33,23 @@ def has_unchecked_site(document: model.Document) -> bool:
     return False
 
 
+def resets_sooner(document: model.Document) -> bool:
+    """Return whether a service with a health page has the default of bad_response_timeout."""
+    services = [
+        one for one in document.virtual_servers if one.bad_response_timeout is None and effective.redispatch(one)
+    ]
+    servers = [server for service in services for server in service.server_blocks]
+    return any(isinstance(check, HttpGet) for server in servers for check in server.checks)
+
+
 def list_steps(cluster: Cluster) -> list[str]:
     """Return the steps that the operator may have to take, because the play replaces an agent of release 1.5."""
     upgraded = [director for director in cluster.directors.values() if _leaves_last_release(director)]
-    return [_FRONT_PAGE] if any(director.has_unchecked_site for director in upgraded) else []
+    steps = (
+        (any(director.has_unchecked_site for director in upgraded), _FRONT_PAGE),
+        (any(director.resets_sooner for director in upgraded), _SOONER_RESET),
+    )
+    return [text for applies, text in steps if applies]
 
 
 def _leaves_last_release(director: Director) -> bool:

@@ -145,6 +145,18 @@ def test_an_upgrade_names_the_line_that_lets_errors_of_the_site_move_the_vip(ver
     assert ["`probe: {path: /}`" in text for text in report.list_warnings(play.change)] == [True] * is_named
 
 
+@pytest.mark.parametrize(
+    ("lines", "is_named"), [("redispatch", True), ("redispatch\nbad_response_timeout 24", False), ("", False)]
+)
+def test_an_upgrade_names_the_line_that_keeps_the_time_for_an_undrained_stop(lines, is_named):
+    server = "real_server 192.0.2.11 80 {\nHTTP_GET {\nurl {\npath /\n}\n}\n}"
+    document = conf.read(f"virtual_server {VIP} 80 {{\n{lines}\n{server}\n}}\n", "keepalived.conf").document
+    play, standing = Play(NEW, kind=Kind.UPGRADE), replace(NEW, agent_version="1.5.0")
+    resets_sooner = upgrade_steps.resets_sooner(document)
+    play.set("d2", inspected=standing, wants_agent=True, lacks_version=True, resets_sooner=resets_sooner)
+    assert ["`bad_response_timeout: 24`" in text for text in report.list_warnings(play.change)] == [True] * is_named
+
+
 def test_the_present_master_counts_and_not_the_priority():
     play = Play()
     play.set("d1", inspected=OLD)

@@ -320,12 +320,12 @@ def redispatch(virtual_server: model.VirtualServer) -> bool:
 def bad_response_timeout(virtual_server: model.VirtualServer) -> float:
     """The seconds for which a failed server that gives errors keeps its clients; 0 for no limit.
 
-    With the checks and the grace time of a web site, the default frees them within 30 s. That is what keepalived's
-    defaults take on average.
+    With the checks and the grace time of a web site, the default frees them after about 9 s. keepalived's usual
+    file, with delay_loop 6 and three retries of 3 s, takes 9 to 15 s.
     """
     if virtual_server.bad_response_timeout is not None:
         return virtual_server.bad_response_timeout
-    return 24.0 if redispatch(virtual_server) else 0.0
+    return 5.0 if redispatch(virtual_server) else 0.0
 
 
 def real_server_smtp_alert(document: model.Document, real_server: model.RealServer) -> bool:

@@ -183,7 +183,7 @@ class VirtualServer(Declared):
     bad_response_timeout: float | None = key(
         Seconds(0, 86400),
         "time for which a failed server keeps its TCP connections while its check gets bad responses and another "
-        "server works (0: no limit). Default: 24 with redispatch, else 0",
+        "server works (0: no limit). Default: 5 with redispatch, else 0",
         agent=True,
     )
     sloppy_tcp: bool | None = key(
