@@ -150,7 +150,9 @@ def test_an_upgrade_names_the_line_that_lets_errors_of_the_site_move_the_vip(ver
 )
 def test_an_upgrade_names_the_line_that_keeps_the_time_for_an_undrained_stop(lines, is_named):
     server = "real_server 192.0.2.11 80 {\nHTTP_GET {\nurl {\npath /\n}\n}\n}"
-    document = conf.read(f"virtual_server {VIP} 80 {{\n{lines}\n{server}\n}}\n", "keepalived.conf").document
+    document = conf.read(
+        f"virtual_server {VIP} 80 {{\nprotocol TCP\n{lines}\n{server}\n}}\n", "keepalived.conf"
+    ).document
     play, standing = Play(NEW, kind=Kind.UPGRADE), replace(NEW, agent_version="1.5.0")
     resets_sooner = upgrade_steps.resets_sooner(document)
     play.set("d2", inspected=standing, wants_agent=True, lacks_version=True, resets_sooner=resets_sooner)
