@@ -15,7 +15,7 @@ DEPARTURES: dict[str, str] = {
     "`v3_checksum_as_v2` sends the RFC's form.",
     "T19": "Files written for keepalived may list any IPv6 address first. The agent keeps their order, and warns "
     "when it loads the file.",
-    "R16": "An advert with a different address list is logged and then accepted, because operators change the list "
+    "R16": "A known router's advert with another address list is logged and accepted, because operators change the list "
     "on one router at a time. VRRP version 3 does the same, as does keepalived since 2.3.3.",
     "A01": PHYSICAL,
     "A06": PHYSICAL,

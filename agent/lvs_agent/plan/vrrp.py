@@ -97,6 +97,8 @@ class Instance:
     watched: tuple[Tracked, ...] = ()
     sends_from_vip: bool = False
     finishes_connections: bool = False
+    partners: frozenset[bytes] = frozenset()
+    """The packed addresses of the linked directors."""
 
     @property
     def ends_connections(self) -> bool:
@@ -316,6 +318,7 @@ def _instance(
         watched=watched,
         sends_from_vip=bool(block.send_from_vip),
         finishes_connections=bool(block.finish_timeout) and not block.reset_connections,
+        partners=frozenset(ip_address(peer.address).packed for peer in effective.global_defs(document).peers),
     )
 
 

@@ -57,6 +57,7 @@ class Discard(enum.Enum):
     INTERVAL = "interval"  # version 2 only: not ours (RFC 3768 7.1)
     LINK_LOCAL = "link_local"  # IPv6: the first address must be link-local (erratum 8300)
     OWNER = "owner"  # version 2: the address owner ignores all adverts (RFC 3768 7.1)
+    ADDRESSES = "addresses"  # another cluster has our VRID: none of our addresses, and no sender that we know
 
 
 class Note(enum.Enum):

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..vrrp.packet import Datagram, Discard
+from ..vrrp.packet import AUTH_AH, Datagram, Discard
+from ..vrrp.trailer import Mode
 from .interface import text
 
 if TYPE_CHECKING:
@@ -60,6 +61,17 @@ def is_from_peer(datagram: Datagram, plan: Instance) -> bool:
     return (datagram.source in plan.peers and not is_multicast(datagram.destination)) or _is_rival(datagram, plan)
 
 
+def is_from_stranger(datagram: Datagram, plan: Instance, last_source: bytes) -> bool:
+    """Return whether a valid advert is from another cluster with our VRID, which must not take our VIPs away.
+
+    A director has other addresses too while they are replaced on one after the other. It is then known as a peer, by
+    its signature, or as the sender of the last advert that was accepted.
+    """
+    is_signed = plan.auth_type == AUTH_AH or (plan.keys is not None and plan.keys.mode is Mode.ENFORCE)
+    is_known = is_signed or datagram.source == last_source or datagram.source in plan.partners
+    return bool(plan.advertised) and not is_known and not is_from_peer(datagram, plan)
+
+
 def _is_rival(datagram: Datagram, plan: Instance) -> bool:
     # unrelated IPv6 clusters may well use the same link-local address
     routable = [address for address in plan.advertised if not address.startswith(b"\xfe\x80")]
@@ -75,6 +87,8 @@ def suggest_remedy(series: Series, plan: Instance, own: bytes) -> str:
         return f"they go to {destination}: compare unicast_peer and the multicast groups there and here"
     if series.cause is Discard.SOURCE:
         return "that address is not a unicast_peer here: add it, or set unicast_src_ip there"
+    if series.cause is Discard.ADDRESSES:
+        return "give each cluster its own virtual_router_id, or make virtual_ipaddress the same in both files"
     if series.cause is Discard.TTL:
         return "look for a router between the directors, and compare unicast_ttl there with min_ttl and max_ttl here"
     return (

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A master with our VRID and none of our addresses: a stranger takes nothing, and a partner stays the master."""
+
+from __future__ import annotations
+
+import pytest
+from plain_directors import VIP, Segment, instance
+
+pytestmark = pytest.mark.netns(limit=200)
+
+OTHER_VIP = "10.9.0.101"
+LINK = f"global_defs {{\n@lvs_agent peer 10.9.0.1\n@lvs_agent peer_key {'k' * 32}\n}}\n"
+
+
+@pytest.fixture
+def segment():
+    segment = Segment()
+    yield segment
+    segment.close()
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs"), [(VIP, OTHER_VIP), ("fe80::1/64\nfd00::100", "fe80::1/64\nfd00::101")], ids=["IPv4", "IPv6"]
+)
+def test_a_stranger_with_a_higher_priority_neither_takes_the_vip_nor_prevents_a_failover(segment, ours, theirs):
+    stranger, master, backup = segment.add(), segment.add(), segment.add()
+    vip = ours.split()[-1]
+    stranger.up(instance(200, address=theirs))
+    stranger.expect(lambda: stranger.has(theirs.split()[-1]))
+    master.up(instance(150, address=ours))
+    master.expect(lambda: master.has(vip))
+    backup.up(instance(100, address=ours))
+    backup.expect(lambda: "vrrp-adverts-discarded" in backup.problems())
+    (problem,) = backup.status()["problems"]
+    assert (problem["severity"], "its own virtual_router_id" in problem["remedy"]) == ("warning", True)
+    assert (master.has(vip), backup.has(vip)) == (True, False)
+    master.stop(master.program)
+    backup.expect(lambda: backup.has(vip))
+
+
+@pytest.mark.parametrize("first", [0, 1], ids=["master", "backup"])
+def test_the_vip_is_replaced_on_one_director_after_the_other_without_a_second_master(segment, first):
+    master, backup = directors = segment.add(), segment.add()
+    master.up(instance(150))
+    master.expect(lambda: master.has(VIP))
+    backup.up(instance(100))
+    backup.expect(lambda: backup.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received"))
+    directors[first].conf.write_text(instance((150, 100)[first], address=OTHER_VIP))
+    assert directors[first].ask("reload")["ok"]
+    assert_yields(backup)
+
+
+@pytest.mark.parametrize("is_linked", [True, False], ids=["link", "unicast"])
+def test_a_director_that_starts_with_a_former_vip_yields_to_its_peer(segment, is_linked):
+    master, backup = segment.add(), segment.add()
+    master.up(instance(150, "" if is_linked else "unicast_peer {\n10.9.0.2\n}", address=OTHER_VIP))
+    master.expect(lambda: master.has(OTHER_VIP))
+    backup.up(LINK + instance(100) if is_linked else instance(100, "unicast_peer {\n10.9.0.1\n}"))
+    assert_yields(backup)
+
+
+def assert_yields(backup):
+    def count_adverts():
+        return backup.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received", 0)
+
+    later = count_adverts() + 5
+    backup.expect(lambda: count_adverts() >= later and "vrrp-foreign-master" in backup.problems())
+    assert "-> MASTER" not in backup.log()
