@@ -6,7 +6,7 @@ breaking_changes:
 bugfixes:
   - >-
     floating IP - Overload or a maintenance page moved the VIP back and forth, and reset working connections each time. A fault that follows
-    the VIP now moves it once, and ``status`` reports ``fault-follows-vip``.
+    the VIP now leaves it on the new master for three minutes, and ``status`` reports ``fault-follows-vip``.
   - >-
     floating IP - A slow or restricted ``/`` kept the VIP on a master that hung.
   - >-

@@ -63,6 +63,14 @@ class FloatingSite(Site):
         return self.run_until(lambda: self.list_holders() == [host], timeout=30)
 
 
+def bind_to_vip(monkeypatch):
+    monkeypatch.setattr(tracker, "list_listeners", lambda _port, **_options: [Listener(VIP)])
+    monkeypatch.setattr(
+        tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
+    )
+    monkeypatch.setattr(Host, "is_bound_to_vip", True)
+
+
 def write_file(number, count, track, beside, *, link):
     short = {"vip": f"{VIP}/24", "interface": "eth0", "priority": 210 - 10 * number, "track": yaml.safe_load(track)}
     config = expand({**short, **beside}, "lvs_cluster", has_keepalived=False).config
@@ -214,11 +222,7 @@ def test_a_new_process_goes_on_waiting_for_a_recovery_to_last(track, child):
 
 def test_a_new_tracker_remembers_a_failure_at_the_vip(monkeypatch):
     """The application is bound to the VIP, so a host looks healthy as soon as it has given the VIP away."""
-    monkeypatch.setattr(tracker, "list_listeners", lambda _port, **_options: [Listener(VIP)])
-    monkeypatch.setattr(
-        tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
-    )
-    monkeypatch.setattr(Host, "is_bound_to_vip", True)
+    bind_to_vip(monkeypatch)
     with start() as (site, master, backup):
         site.change(ERRORS, master)
         site.await_holder(backup)

@@ -6,13 +6,12 @@ import itertools
 
 import pytest
 
-from lvs_agent.link.listeners_io import Listener
-from lvs_agent.tracker_process import child as tracker
-from lvs_agent.tracker_process.hold import MAX_TIME_WITHOUT_SUCCESS, WELL_TIME
+from lvs_agent.checks.outcome import Outcome
+from lvs_agent.peers_process import moves
+from lvs_agent.tracker_process.hold import MAX_HOLD, ONSET_TIME, WELL_TIME
 
 from .directors.files import VIP
-from .directors.processes import running
-from .test_best_host import DEAD, ERRORS, HANGS, PASSES, Host, start
+from .test_best_host import DEAD, ERRORS, HANGS, PASSES, Host, bind_to_vip, start
 
 MOSTLY_ERRORS, SHEDDING, SLOW = (*[ERRORS] * 9, PASSES), (ERRORS,), (HANGS,)
 """The responses of the host that has the VIP, in turn."""
@@ -47,8 +46,8 @@ def fail_over(site, master, backup):
 
 @pytest.mark.parametrize(
     ("responses", "options"),
-    [(MOSTLY_ERRORS, {"count": 3}), (SHEDDING, {"link": False}), (SLOW, {})],
-    ids=["errors", "shedding", "slow"],
+    [(MOSTLY_ERRORS, {"count": 3}), (SLOW, {"link": False})],
+    ids=["errors", "slow"],
 )
 def test_overload_moves_the_vip_once_and_is_critical(overload, responses, options):
     with start(**options) as (site, _master, backup, *_others):
@@ -58,6 +57,25 @@ def test_overload_moves_the_vip_once_and_is_critical(overload, responses, option
         (row,) = [row for row in backup.read_status()["problems"] if row["code"] == "fault-follows-vip"]
         assert row["severity"] == "critical"
         assert row["cause"].startswith("check service is down (HTTP_GET")
+
+
+def test_a_page_that_sheds_all_checks_moves_the_vip_twice(overload):
+    with start() as (site, master, backup):
+        overload(SHEDDING)
+        site.run(WELL_TIME + 20)
+        assert site.list_masters() == [backup.name, master.name]
+
+
+def test_an_overload_that_builds_up_slowly_moves_the_vip_twice(overload):
+    with start() as (site, master, backup):
+        for successor in (backup, master):
+            overload(MOSTLY_ERRORS)
+            site.await_holder(successor)
+            overload((PASSES,))
+            site.run(15)
+        overload(MOSTLY_ERRORS)
+        site.run(30)
+        assert site.list_masters() == [backup.name, master.name]
 
 
 @pytest.mark.parametrize(("fault", "limit"), [(DEAD, 0.8), (HANGS, 4.75), (ERRORS, 6.6)])
@@ -71,12 +89,56 @@ def test_a_new_master_that_serves_nobody_loses_the_vip(overload, responses, faul
         assert site.await_holder(master) < limit
 
 
-def test_a_failure_of_its_own_moves_the_vip_again_when_the_new_master_has_been_well(overload):
+def test_a_later_fault_of_the_new_master_moves_the_vip_as_usual(overload):
     with start() as (site, master, backup):
         fail_over(site, master, backup)
-        site.run(WELL_TIME + 1)
+        site.run(ONSET_TIME + 1)
         overload(MOSTLY_ERRORS)
         assert site.await_holder(master) < 3.6
+
+
+def test_so_does_one_after_it_has_been_well(overload):
+    with start() as (site, master, backup):
+        overload(MOSTLY_ERRORS)
+        site.run(20)
+        overload((PASSES,))
+        site.run(WELL_TIME + 2)
+        overload(MOSTLY_ERRORS)
+        assert site.list_holders() == [backup]
+        assert site.await_holder(master) < 3.6
+
+
+def test_a_fault_that_reaches_the_hosts_in_turn_leaves_the_vip_to_the_first_that_recovers():
+    with start() as (site, master, backup):
+        site.change(ERRORS, master, backup, lag=4.5)
+        site.run(10)
+        assert site.list_holders() == [backup]
+        site.change(PASSES, master)
+        assert site.await_holder(master) < 7
+
+
+@pytest.mark.parametrize("is_error", [True, False])
+def test_a_late_error_is_no_slowness(monkeypatch, is_error):
+    """A proxy whose backends hang gives its clients 504, which the kernel cannot tell from a slow page."""
+    situations, make, run_check = [], moves.Situation, Host.run_check
+
+    def respond_late(host, check):
+        is_patient = host.application == HANGS and check.endpoint.timeout > 3
+        return (3, Outcome(not is_error, "late")) if is_patient else run_check(host, check)
+
+    monkeypatch.setattr(Host, "run_check", respond_late)
+    monkeypatch.setattr(Host, "responds_to_clients", lambda _host: True)
+    monkeypatch.setattr(moves, "Situation", lambda *some, **more: situations.append(more) or make(*some, **more))
+    monkeypatch.setattr(moves.Finisher, "_end", lambda *_some, **_more: None)
+    with start() as (site, master, backup):
+        site.change(HANGS, master)
+        site.await_holder(backup)
+        site.change(HANGS, backup)
+        site.run(3)
+        assert situations[-1]["is_slow"] is not is_error
+        site.change(PASSES, master)
+        site.run(10)
+        assert site.list_holders() == [master if is_error else backup]
 
 
 def test_a_host_that_fails_as_soon_as_an_operator_gives_it_the_vip_gives_it_back():
@@ -86,16 +148,16 @@ def test_a_host_that_fails_as_soon_as_an_operator_gives_it_the_vip_gives_it_back
         assert site.await_holder(master) < 4.5
 
 
-def test_a_check_that_never_passes_keeps_the_vip_only_for_a_while():
+def test_a_hold_has_an_end(overload):
     with start(link=False) as (site, master, backup):
-        fail_over(site, master, backup)
-        site.change(ERRORS, backup)
-        site.run_until(lambda: site.list_holders() == [master], timeout=MAX_TIME_WITHOUT_SUCCESS + 2, step=1)
+        overload(SLOW)
+        site.run(MAX_HOLD + 30)
+        assert site.list_masters() == [backup.name, master.name]
 
 
 def test_an_operator_can_move_the_vip_during_a_hold(overload):
     with start() as (site, master, backup):
-        overload(SHEDDING)
+        overload(MOSTLY_ERRORS)
         site.run(20)
         assert backup.request("standby")["ok"]
         assert site.list_holders() == [master]
@@ -113,11 +175,7 @@ def test_the_hold_outlasts_a_process_and_a_reload(overload, child):
 
 
 def test_a_shared_fault_of_proxies_that_are_bound_to_the_vip_moves_it_once(monkeypatch):
-    monkeypatch.setattr(tracker, "list_listeners", lambda _port, **_options: [Listener(VIP)])
-    monkeypatch.setattr(
-        tracker, "list_addresses", lambda: {VIP: {"eth0"}} if running.process.director.holds(VIP) else {}
-    )
-    monkeypatch.setattr(Host, "is_bound_to_vip", True)
+    bind_to_vip(monkeypatch)
     with start() as (site, master, backup):
         site.change(ERRORS, master, backup)
         site.run(100)

@@ -9,8 +9,9 @@ from lvs_agent.checks.protocols.http import evaluate_response
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import moves
 
+from .directors.files import VIP
 from .directors.servers import RESPONSE_TIME
-from .test_best_host import DEAD, ERRORS, HANGS, HEALTH, PASSES, SCRIPT, WHOLE_OFFER, Host, start
+from .test_best_host import DEAD, ERRORS, HANGS, HEALTH, PASSES, SCRIPT, WHOLE_OFFER, Host, bind_to_vip, start
 
 NAMED = "{path: /health, probe: {path: /shop}}"
 SILENCE = 0
@@ -127,3 +128,21 @@ def test_a_former_master_knows_how_it_fails(monkeypatch, track, application, pag
         monkeypatch.setattr(moves.Finisher, "_end", lambda *_some, **_more: None)
         site.run(15)
         assert tuple(situations[-1][key] for key in ("is_failing", "is_slow", "error_interval")) == expected
+
+
+def test_a_page_that_only_the_master_can_test_resets_nobody_before_the_successor_has_tested_it(monkeypatch):
+    situations, make = [], moves.Situation
+    monkeypatch.setattr(moves, "Situation", lambda *some, **more: situations.append(more) or make(*some, **more))
+    monkeypatch.setattr(moves.Finisher, "_end", lambda *_some, **_more: None)
+    bind_to_vip(monkeypatch)
+    ask_page = Host.run_check
+    refusal = RESPONSE_TIME, Outcome(False, "refused", kind=FailureKind.REFUSED)
+    monkeypatch.setattr(
+        Host, "run_check", lambda host, one: ask_page(host, one) if one.endpoint.address == VIP else refusal
+    )
+    with start(NAMED) as (site, master, backup):
+        master.page_status = backup.page_status = 503
+        site.await_holder(backup)
+        site.run(8)
+        assert situations[-1]["is_failing"]
+        assert not any(one["error_interval"] for one in situations)

@@ -64,11 +64,11 @@ class NetworkCondition:
         is_database = self.has_query or isinstance(self.check, TcpCheck)
         return Role.DENIES if is_database and kind is FailureKind.REFUSED else classify_failure(kind)
 
-    def redirect(self, address: str) -> Check:
-        """Return its check with another address."""
+    def vary(self, **endpoint: Any) -> Check:
+        """Return its check with other fields of its endpoint."""
         check: Any = self.check
-        redirected: Check = replace(check, endpoint=replace(check.endpoint, address=address))
-        return redirected
+        varied: Check = replace(check, endpoint=replace(check.endpoint, **endpoint))
+        return varied
 
 
 @dataclass(frozen=True)
@@ -134,6 +134,7 @@ class TrackCheck:
     vips: tuple[str, ...] = ()
     """Those of the instances that track it."""
     client_port: int = 0
+    is_of_health: bool = False
 
     def find_rise(self, condition: Condition) -> int:
         """Return the successes that take about as long for this condition as `rise` does at the usual interval."""
@@ -195,6 +196,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             bool(block.same_data),
             _list_vips(document, block),
             block.client_port or 0,
+            _is_of_health(block),
         )
         for block in track_check.list_tracked_checks(document)
     }
@@ -225,6 +227,10 @@ def unsupported(document: model.Document) -> Iterator[str]:
 
 def _list_instances(document: model.Document, block: model.VrrpTrackCheck) -> list[model.VrrpInstance]:
     return [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
+
+
+def _is_of_health(block: model.VrrpTrackCheck) -> bool:
+    return bool(block.yield_on_failure) and not block.one_primary
 
 
 def _list_vips(document: model.Document, block: model.VrrpTrackCheck) -> tuple[str, ...]:
@@ -260,8 +266,7 @@ def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterat
             yield NetworkCondition(check.name, schedule, replace(check, keeps_session=True))
         else:
             yield NetworkCondition(check.name, schedule, check)
-    is_of_health = block.yield_on_failure and not block.one_primary
-    if block.probe is not None and is_of_health:  # with a check of a role, a broken page would leave no master
+    if block.probe is not None and _is_of_health(block):  # with a check of a role, a broken page would leave no master
         yield from _plan_page(document, block)
 
 

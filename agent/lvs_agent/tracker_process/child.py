@@ -28,8 +28,8 @@ from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
 from ..vrrp.fitness import Fitness, Grade, dump_grade, load_grade
 from . import binding, hold
-from .responses_io import Responses
 from .rests import Rests
+from .slowness import LATE_TIMEOUT, Slowness
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
 from .verdicts import TIMEOUTS, Verdicts, identify_condition
 
@@ -56,16 +56,20 @@ class CheckKey(NamedTuple):
     condition: NetworkCondition
     address: str = LOCAL_ADDRESS
     """Where the application has been found, if not where the file says."""
+    waits_longer: bool = False
 
     @property
     def subject(self) -> CheckKey:
-        """The key without that address."""
+        """The key of the condition itself."""
         return CheckKey(self.service, self.condition)
 
     @property
     def check(self) -> Check:
         """What the runner runs."""
-        return self.condition.check if self.address == LOCAL_ADDRESS else self.condition.redirect(self.address)
+        changes: dict[str, object] = {} if self.address == LOCAL_ADDRESS else {"address": self.address}
+        if self.waits_longer:
+            changes["timeout"] = LATE_TIMEOUT
+        return self.condition.vary(**changes) if changes else self.condition.check
 
     @property
     def server(self) -> str:
@@ -105,7 +109,7 @@ class Tracker:
         self._loop, self._send = loop, send
         grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
         self._carried_bindings = self._memory.take(BINDINGS, _parse_bindings) or {}
-        self._holds = self._memory.take(HOLDS, functools.partial(_parse_holds, loop.now())) or {}
+        self._holds = hold.Holds(self._memory.take(HOLDS, hold.parse_holds) or {}, loop.now())
         recalled = self._memory.recall(bool)
         self._verdicts = Verdicts({**carried, **recalled}, grades)
         self._without_floor = Verdicts(
@@ -119,8 +123,9 @@ class Tracker:
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
-        self._responses: dict[CheckKey, Responses] = {}
-        """Of the conditions that time out during a hold."""
+        self._slowness = Slowness()
+        self._only_at_vip: set[CheckKey] = set()
+        """The conditions whose application listens on no other address."""
         self._reported: messages.TrackedChecks | None = None
 
     def configure(self, document: model.Document) -> None:
@@ -132,7 +137,6 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
-        self._responses.clear()
         self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
@@ -157,6 +161,10 @@ class Tracker:
             if isinstance(condition, NetworkCondition)
         ]
         self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
+        subjects = {key.subject for key in keys}
+        self._only_at_vip &= subjects
+        self._slowness.keep_only(subjects)
+        keys += [key._replace(waits_longer=True) for key in keys if key.subject in self._slowness.pages]
         self._rests.end_all()
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
 
@@ -185,11 +193,14 @@ class Tracker:
 
     def on_replaced_failing(self, message: messages.ReplacedFailing) -> None:
         """Begin a hold for each of these checks that is well, so that a fault can be told to have come with the VIP."""
-        fitness = self._verdicts.list_fitness()
+        fitness, bound_to_vip = self._verdicts.list_fitness(), self._list_bound_to_vip()
         for name in message.checks:
             if fitness.get(name) is Fitness.FIT:
-                self._holds[name] = hold.begin(self._loop.now())
-        self._keep_holds()
+                self._holds.begin(name, self._loop.now(), has_untested_backups=name in bound_to_vip)
+        self._report()
+
+    def _list_bound_to_vip(self) -> set[str]:
+        return {key.service for key in self._only_at_vip}
 
     def _poll(self, name: str, now: float) -> None:
         plan = self._plans.get(name)
@@ -225,7 +236,12 @@ class Tracker:
     def _on_attempt(self, key: CheckKey, state: State, attempted: Outcome) -> None:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
+        if key.waits_longer:
+            self._verdicts.record_late(key.service, key.condition, attempted)
+            self._report()
+            return
         outcome = self._follow_binding(key, attempted)
+        has_responses = self._follow_slowness(key.subject, outcome)
         if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
             self._record(key.service, key.condition, "not asked, because the port is closed", success=True)
@@ -240,26 +256,29 @@ class Tracker:
                 is_refusal=outcome.kind is FailureKind.REFUSED,
                 role=key.condition.read_role(outcome.kind),
                 outcome=outcome,
-                has_responses=self._look_for_responses(key.subject, outcome),
+                has_responses=has_responses,
             )
             if attempted.ok and outcome is attempted and self._verdicts.is_steady(key.service, key.condition):
                 pause = self._plans[key.service].find_pause(key.condition)
                 self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
 
-    def _look_for_responses(self, key: CheckKey, outcome: Outcome) -> bool:
-        """Return whether the application has responded to a client since the timeout before this one."""
-        if key.service not in self._holds or outcome.ok or outcome.kind not in TIMEOUTS:
-            self._responses.pop(key, None)
-            return False
-        if key not in self._responses:
-            plan = self._plans[key.service]
-            ports = {key.condition.port, plan.client_port} - {0}
-            self._responses[key] = Responses({ip_address(vip).packed for vip in plan.vips}, ports)
-        return self._responses[key].look(self._loop.now())
+    def _follow_slowness(self, key: CheckKey, outcome: Outcome | None) -> bool:
+        """Begin or end the request that waits longer. During a hold, return whether clients still get responses."""
+        plan, was_slow = self._plans[key.service], key in self._slowness.pages
+        is_timeout = outcome is not None and not outcome.ok and outcome.kind in TIMEOUTS
+        if is_timeout:
+            self._slowness.on_timeout(key, plan, key.condition)
+        else:
+            self._slowness.on_result(key)
+        if was_slow != (key in self._slowness.pages):
+            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
+        is_asked = is_timeout and key.service in self._holds.current
+        return is_asked and self._slowness.has_responses(key, plan, key.condition, self._loop.now())
 
     def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
         """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
         before, places = self._bindings.get(key.subject, binding.Binding()), self._plans[key.service].places
+        self._only_at_vip.discard(key.subject)
         if places is track_checks.NO_PLACES or not binding.needs_host(before, outcome):
             return outcome
         try:
@@ -268,6 +287,8 @@ class Tracker:
             host = binding.Host(key.condition.port, bound, list_addresses() if bound else {})
         except OSError:
             return outcome
+        if bound and bound.issubset(places.vips):
+            self._only_at_vip.add(key.subject)
         self._bindings[key.subject], counted = binding.follow(before, outcome, places, host, self._loop.now())
         if self._bindings[key.subject].address != key.address:
             self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
@@ -284,14 +305,11 @@ class Tracker:
         self._report()
 
     def _report(self) -> None:
-        now, holds_before = self._loop.now(), self._holds
-        self._holds = hold.follow(holds_before, self._verdicts.verdicts, now)
-        if self._holds.keys() != holds_before.keys():
-            self._keep_holds()
         texts = {name: self._verdicts.describe(name) for name in self._plans}
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
         verdicts, fitness = dict(self._verdicts.verdicts), self._verdicts.list_fitness()
+        held = self._follow_holds(fitness)
         report = messages.TrackedChecks(
             verdicts,
             texts,
@@ -300,8 +318,8 @@ class Tracker:
             failing_open,
             fitness,
             self._verdicts.list_roles(),
-            symptoms=self._verdicts.list_symptoms(),
-            held=frozenset(name for name, each in self._holds.items() if self._verdicts.is_held(name, each, now)),
+            symptoms=self._verdicts.list_symptoms(self._list_bound_to_vip()),
+            held=held,
             remedies=self._verdicts.list_remedies(),
         )
         if report != self._reported:
@@ -316,6 +334,15 @@ class Tracker:
             self._memory.save()
             self._reported = report
 
+    def _follow_holds(self, fitness: Mapping[str, Fitness]) -> frozenset[str]:
+        """Bring the holds up to date, and return the failing checks that keep the VIP by theirs."""
+        self._holds.follow(self._verdicts.verdicts, fitness, self._loop.now())
+        for name in self._holds.current:
+            self._holds.note_failures(name, self._verdicts.list_failures(name))
+        self._memory.keep(HOLDS, self._holds.current)
+        self._memory.save()
+        return frozenset(name for name, each in self._holds.current.items() if self._verdicts.is_held(name, each))
+
     def _keep_histories(self) -> None:
         """Without them, a new process would take a host for healthy that has only just failed."""
         self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
@@ -324,14 +351,6 @@ class Tracker:
             for key, known in self._bindings.items()
         }
         self._memory.keep(BINDINGS, bindings)
-
-    def _keep_holds(self) -> None:
-        self._memory.keep(HOLDS, {name: each.taken_at for name, each in self._holds.items()})
-        self._memory.save()
-
-
-def _parse_holds(now: float, value: Any) -> dict[str, hold.Hold]:
-    return {name: hold.begin(now)._replace(taken_at=float(taken_at)) for name, taken_at in value.items()}
 
 
 def _parse_grades(now: float, value: Any) -> dict[str, Grade]:

@@ -3,32 +3,29 @@
 """Decides whether a new master keeps the VIP although its check fails, because the fault has followed the VIP. Pure.
 
 An overloaded host recovers as soon as its clients have left, so it always looks better than the host that has them now.
-Without this rule the VIP would go back and forth. But the second fault may also be one of its own, so the VIP stays
-only with an application that shows some sign of serving. Times are seconds.
+Without this rule the VIP would go back and forth. But the second fault may also be one of its own, and a needless move
+costs less than a VIP that stays with a broken host. So a hold needs two signs, and has an end. Times are seconds.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import NamedTuple
+import math
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
 
+from ..vrrp.fitness import Fitness
+
+ONSET_TIME = 6.0
+"""Failures that begin so soon after the takeover have probably come with the clients."""
 WELL_TIME = 60.0
 """A new master whose check has been up for so long is a master like any other."""
-MAX_FAILURES = 30
+MAX_HOLD = 180.0
+"""The signs can mislead, so another host gets its turn after this time."""
+MAX_ERRORS = 30
 """An application that gives so many errors in a row serves nobody. One that serves a fifth of its requests rarely does,
 and at the short form's interval this takes less time than a failover with keepalived's usual script."""
-ARRIVAL_TIME = 2.0
-"""Errors that begin so soon after the takeover have come with the clients, as from a page that sheds load."""
-MAX_TIME_WITHOUT_SUCCESS = 180.0
-"""The other signs can mislead, so they replace a successful check only for so long."""
-_TIMEOUTS_OF_A_HANG = 2
-
-
-class Hold(NamedTuple):
-    """A host has taken the VIP from a master whose check failed, and has not yet been well for WELL_TIME."""
-
-    taken_at: float
-    ends_at: float
+_NO_ACCIDENT = 2
+"""One failure or timeout alone says nothing."""
 
 
 class Failures(NamedTuple):
@@ -39,28 +36,78 @@ class Failures(NamedTuple):
     timeouts: int = 0
     """How many of the last ones in a row got no response."""
     has_responses: bool = False
-    """Between the last two timeouts, the application has responded on a connection of the VIP."""
+    """Between the last two timeouts, the application has sent data on a connection of the VIP."""
+    late_errors: int = 0
+    """How many responses in a row came after the timeout and were errors, as from a proxy whose backends hang."""
+    has_late_success: bool = False
+
+    @property
+    def shows_hang(self) -> bool:
+        """Whether neither the check nor a client gets a response."""
+        return self.timeouts >= _NO_ACCIDENT and not self.has_responses
+
+    @property
+    def shows_only_errors(self) -> bool:
+        """Whether the responses have been errors for too long to be those of an application that serves somebody."""
+        if self.timeouts:
+            return self.late_errors >= (MAX_ERRORS if self.has_late_success else 1)
+        return self.attempts >= MAX_ERRORS
 
 
-def begin(now: float) -> Hold:
-    """Return the hold of a host that has just taken over."""
-    return Hold(now, now + WELL_TIME)
+class Hold(NamedTuple):
+    """A host has taken the VIP from a master whose check failed, and has not yet been well for WELL_TIME."""
+
+    taken_at: float
+    is_second_try: bool
+    """This host has failed not long before, or its backups cannot test their application. They are then no better."""
+    failed_promptly: bool = False
+
+    def is_prompt(self, failures: Failures) -> bool:
+        """Return whether these failures began with the takeover."""
+        return failures.attempts >= _NO_ACCIDENT and failures.passed_at <= self.taken_at + ONSET_TIME
+
+    def keeps_vip(self, failures: Failures) -> bool:
+        """Return whether the VIP stays although a condition has these failures."""
+        if failures.shows_hang:
+            return False
+        if failures.shows_only_errors:  # an application that sheds load may reject each check
+            return self.is_second_try and self.is_prompt(failures)
+        return self.failed_promptly or self.is_second_try
 
 
-def follow(holds: Mapping[str, Hold], verdicts: Mapping[str, bool], now: float) -> dict[str, Hold]:
-    """Return the holds that remain, by the names of their checks. One whose check is down lasts longer."""
+class Holds:
+    """The holds of all checks, by their names."""
+
+    def __init__(self, holds: Mapping[str, Hold], now: float) -> None:
+        """holds: those of the previous process."""
+        self.current = dict(holds)
+        self._down_at = dict.fromkeys(holds, now)
+        self._failing_at: dict[str, float] = {}
+
+    def begin(self, name: str, now: float, *, has_untested_backups: bool) -> None:
+        """Note that this host has replaced a failing master."""
+        has_failed_lately = now < self._failing_at.get(name, -math.inf) + MAX_HOLD + WELL_TIME
+        self.current[name] = Hold(now, is_second_try=has_failed_lately or has_untested_backups)
+        self._down_at[name] = now
+
+    def follow(self, verdicts: Mapping[str, bool], fitness: Mapping[str, Fitness], now: float) -> None:
+        """Take the present state of all checks, and end the holds whose time is over."""
+        self._down_at.update((name, now) for name in self.current if not verdicts.get(name))
+        self._failing_at.update((name, now) for name, grade in fitness.items() if grade is Fitness.FAILING)
+        self.current = {
+            name: hold
+            for name, hold in self.current.items()
+            if name in verdicts and now < min(self._down_at[name] + WELL_TIME, hold.taken_at + MAX_HOLD)
+        }
+
+    def note_failures(self, name: str, of_conditions: Sequence[Failures]) -> None:
+        """Remember if a check with a hold has begun to fail with the takeover."""
+        if any(map(self.current[name].is_prompt, of_conditions)):
+            self.current[name] = self.current[name]._replace(failed_promptly=True)
+
+
+def parse_holds(value: Any) -> dict[str, Hold]:
+    """Read `Holds.current` from its JSON. Raises ValueError or TypeError if that has another form."""
     return {
-        name: hold if verdicts[name] else hold._replace(ends_at=now + WELL_TIME)
-        for name, hold in holds.items()
-        if name in verdicts and (now < hold.ends_at or not verdicts[name])
+        name: Hold(float(at), bool(is_second), bool(is_prompt)) for name, (at, is_second, is_prompt) in value.items()
     }
-
-
-def serves_somebody(failures: Failures, hold: Hold, now: float) -> bool:
-    """Return whether an application that fails a condition may still serve some of its clients."""
-    if now - failures.passed_at >= MAX_TIME_WITHOUT_SUCCESS:
-        return False
-    if failures.timeouts >= _TIMEOUTS_OF_A_HANG:
-        return failures.has_responses
-    came_with_clients = failures.passed_at < hold.taken_at + ARRIVAL_TIME
-    return came_with_clients or failures.attempts < MAX_FAILURES

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import Outcome
@@ -14,7 +14,7 @@ from ..plan.track_checks import NetworkCondition, PageCondition
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
-from .hold import Failures, Hold, serves_somebody
+from .hold import Failures, Hold
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
@@ -53,6 +53,11 @@ class Result(NamedTuple):
     """That of the last failure that this process has seen."""
     remedy: str = ""
     """For the way in which the last attempt has failed, if that is known."""
+
+    @property
+    def is_slow(self) -> bool:
+        """Whether nothing but timeouts is known of its last failure."""
+        return (self.kind is None or self.kind in TIMEOUTS) and not self.failures.late_errors
 
 
 class Verdicts:
@@ -110,7 +115,8 @@ class Verdicts:
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
         grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
         timeouts = before.failures.timeouts + 1 if outcome.kind in TIMEOUTS else 0
-        failures = Failures(before.failures.passed_at, before.failures.attempts + 1, timeouts, has_responses)
+        attempts = before.failures.attempts + 1
+        failures = before.failures._replace(attempts=attempts, timeouts=timeouts, has_responses=has_responses)
         self._results[name, condition] = Result(
             score,
             text,
@@ -128,6 +134,16 @@ class Verdicts:
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
+
+    def record_late(self, name: str, condition: Condition, outcome: Outcome) -> None:
+        """Note what a request has got that waited longer than the check does. The verdict stays."""
+        before = self._results[name, condition]
+        failures = before.failures
+        if outcome.ok:
+            failures = failures._replace(late_errors=0, has_late_success=True)
+        elif outcome.kind is FailureKind.BAD_RESPONSE:
+            failures = failures._replace(late_errors=failures.late_errors + 1)
+        self._results[name, condition] = before._replace(failures=failures)
 
     def record_silence(self, name: str, condition: Condition, text: str, now: float) -> None:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
@@ -163,30 +179,39 @@ class Verdicts:
             if result.is_stale or (result.unchecked and not result.score.verdict)
         )
 
-    def list_symptoms(self) -> dict[str, Symptom]:
-        """Return how each check fails that is down."""
-        return {name: self._find_symptom(name) for name, is_up in self.verdicts.items() if not is_up}
+    def list_symptoms(self, bound_to_vip: Container[str]) -> dict[str, Symptom]:
+        """Return how each check fails that is down. bound_to_vip: those that only a master can test."""
+        down = (name for name, is_up in self.verdicts.items() if not is_up)
+        return {name: self._find_symptom(name, is_bound_to_vip=name in bound_to_vip) for name in down}
 
-    def _find_symptom(self, name: str) -> Symptom:
-        """An application that has closed its port is stopping, and ends the connections that it has by itself."""
+    def _find_symptom(self, name: str, *, is_bound_to_vip: bool) -> Symptom:
+        """Return how a check fails. Its errors do not count in two cases.
+
+        An application that has closed its port is stopping, and ends the connections that it has by itself.
+        If only a master can test a page, the new master needs longer to find the same errors than a reset would wait.
+        """
         plan = self._plans[name]
         down = {each: self._results[name, each] for each in plan.conditions if not self._results[name, each].score.up}
-        is_slow = all(result.kind is None or result.kind in TIMEOUTS for result in down.values())
+        is_slow = all(result.is_slow for result in down.values())
         is_stopping = any(result.kind is FailureKind.REFUSED for result in down.values())
         errors = [each for each, result in down.items() if result.failures.attempts and not result.failures.timeouts]
-        if is_stopping or not errors:
-            return Symptom(is_slow)
         is_of_page = any(isinstance(condition, PageCondition) for condition in errors)
+        if is_stopping or not errors or (is_of_page and is_bound_to_vip):
+            return Symptom(is_slow)
         return Symptom(is_slow, min(map(plan.find_interval, errors)), is_of_page)
 
-    def is_held(self, name: str, hold: Hold, now: float) -> bool:
+    def list_failures(self, name: str) -> list[Failures]:
+        """Return those of each condition of a check."""
+        return [self._results[name, condition].failures for condition in self._plans[name].conditions]
+
+    def is_held(self, name: str, hold: Hold) -> bool:
         """Return whether a check has failed for long enough to move the VIP, and its hold keeps the VIP here."""
         results = {each: self._results[name, each] for each in self._plans[name].conditions}
         failing = {each: result for each, result in results.items() if result.grade.fitness >= Fitness.FAILING}
         return bool(failing) and all(
             isinstance(condition, NetworkCondition)
             and result.grade.fitness is not Fitness.DEAD
-            and serves_somebody(result.failures, hold, now)
+            and hold.keeps_vip(result.failures)
             for condition, result in failing.items()
         )
 

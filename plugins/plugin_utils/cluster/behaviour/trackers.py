@@ -174,8 +174,8 @@ def _list_effects(tracker: Tracker, *, preempts: bool, word_of_kind: str) -> Ite
 def _describe_hold(*, preempts: bool) -> str:
     if preempts:
         return "If the fault follows the VIP, as overload does, the VIP goes back and forth [nopreempt]."
-    well, limit = map(format_seconds, (bridge.hold.WELL_TIME, bridge.hold.MAX_TIME_WITHOUT_SUCCESS))
+    onset, limit = map(format_seconds, (bridge.hold.ONSET_TIME, bridge.hold.MAX_HOLD))
     return (
-        f"If the new master fails too before it has been well for {well}, as under overload, the VIP stays there,"
-        f" unless its application exits, serves nobody, or does not pass for {limit}."
+        f"If the new master begins to fail within {onset}, as under overload, the VIP stays there for up to {limit},"
+        " unless its application exits, hangs or gives only errors."
     )

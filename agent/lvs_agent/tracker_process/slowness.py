@@ -1,0 +1,53 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds out more about the checks that time out: whether the application is slow, hangs, or gives late errors."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable
+from ipaddress import ip_address
+from typing import TYPE_CHECKING
+
+from ..checks.protocols.http import HttpCheck
+from .responses_io import Responses
+
+if TYPE_CHECKING:
+    from ..plan.track_checks import NetworkCondition, TrackCheck
+
+LATE_TIMEOUT = 65.0
+"""Seconds. While a page times out, one more request waits so long for it. A proxy whose backends hang gives its error
+only after a timeout of its own, often a minute, and would otherwise count as merely slow."""
+_WEB_PORTS = (80, 443)
+"""Clients often use one of them while the health page has the other, or a port of its own."""
+
+
+class Slowness:
+    """The conditions whose last attempt has timed out, by the keys of their owner."""
+
+    def __init__(self) -> None:
+        self.pages: set[Hashable] = set()
+        """Those that need a request with LATE_TIMEOUT."""
+        self._responses: dict[Hashable, Responses] = {}
+
+    def on_timeout(self, key: Hashable, plan: TrackCheck, condition: NetworkCondition) -> None:
+        """Note a timeout. It says nothing more about a role if the page responds later."""
+        if plan.is_of_health and isinstance(condition.check, HttpCheck):
+            self.pages.add(key)
+
+    def on_result(self, key: Hashable) -> None:
+        """Note that an attempt has ended in time."""
+        self.pages.discard(key)
+        self._responses.pop(key, None)
+
+    def has_responses(self, key: Hashable, plan: TrackCheck, condition: NetworkCondition, now: float) -> bool:
+        """Return whether the application has responded to a client since the last such question."""
+        if key not in self._responses:
+            usual = _WEB_PORTS if isinstance(condition.check, HttpCheck) else ()
+            ports = {condition.port, plan.client_port, *usual} - {0}
+            self._responses[key] = Responses({ip_address(vip).packed for vip in plan.vips}, ports)
+        return self._responses[key].look(now)
+
+    def keep_only(self, keys: Collection[Hashable]) -> None:
+        """Forget the conditions that have left the file."""
+        for key in (self.pages | self._responses.keys()).difference(keys):
+            self.on_result(key)
