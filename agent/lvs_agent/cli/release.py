@@ -145,8 +145,9 @@ def _release_vrrp(document: model.Document, path: str) -> None:
 
 
 def _delete_peers_rules(document: model.Document) -> None:
-    """Delete the rules of active_active, and the filters of a takeover or a partition, which drop packets."""
+    """Delete the rules of active_active and of the sync daemon, and the filters of a takeover or a partition."""
     from ..peers.takeover_filter_io import Rules  # noqa: PLC0415 - see main
+    from ..peers_process import sync_unicast  # noqa: PLC0415 - see main
     from ..plan import peers as plan_peers  # noqa: PLC0415 - see main
     from ..plan import shares as plan_shares  # noqa: PLC0415 - see main
     from ..shares import lease_io  # noqa: PLC0415 - see main
@@ -155,6 +156,8 @@ def _delete_peers_rules(document: model.Document) -> None:
         lease_io.delete_tables(shared.rules.table)
     if plan_peers.is_configured(document):
         Rules().remove_leftovers()
+    if path := plan_peers.plan_sync_path(document):
+        sync_unicast.remove_leftovers(path)
 
 
 def _delete_tables(document: model.Document) -> None:

@@ -48,6 +48,28 @@ def choose_mac(entry: Neighbour | None, previous: str | None) -> str | None:
     return entry.mac or previous or ABSENT
 
 
+def remove_leftovers(path: SyncPath) -> None:
+    """Remove what a process that was killed has set. It blocks."""
+    _direct_group(path, None)
+    for table in (sync_partners.NO_SENDING, sync_partners.NO_RECEIVING):
+        if nftables_io.has_rules(leftover := table._replace(namespace=path.namespace)):
+            nftables_io.remove(leftover)
+
+
+def _direct_group(path: SyncPath | None, mac: str | None) -> None:
+    """Send the group's packets to this MAC address. None: to the group's own."""
+    if path is None:
+        return
+    with contextlib.suppress(OSError), inside(path.namespace):  # the interface is gone, and its entries with it
+        if (interface := neighbours_io.read_ethernet(path.interface)) is None:
+            return
+        entry = neighbours_io.read_neighbour(interface.number, path.group)
+        is_directed = entry is not None and entry.state == NUD_PERMANENT
+        wanted = Neighbour(NUD_PERMANENT, mac) if mac else Neighbour(NUD_NOARP, path.group_mac)
+        if entry != wanted and (mac or is_directed):
+            neighbours_io.write_neighbour(interface.number, path.group, wanted)
+
+
 class SyncUnicast:
     """Follows the partners' MAC addresses, and tells the kernel."""
 
@@ -67,14 +89,12 @@ class SyncUnicast:
     def configure(self, path: SyncPath | None) -> None:
         """Use this path. None leaves the daemon's packets alone."""
         if path is None or self._path is None or path._replace(partners=self._path.partners) != self._path:
-            self._direct_group(None)
+            _direct_group(self._path, None)
             self._macs, self.own_mac = {}, ""
         self._path = path
         if path is not None and self._is_new:
             self._is_new = False
-            for table in (sync_partners.NO_SENDING, sync_partners.NO_RECEIVING):  # of a process that was killed
-                if nftables_io.has_rules(leftover := table._replace(namespace=path.namespace)):
-                    nftables_io.remove(leftover)
+            remove_leftovers(path)
         self._update()
 
     def on_partners(self, told: Mapping[str, str]) -> None:
@@ -85,7 +105,7 @@ class SyncUnicast:
 
     def close(self) -> None:
         """Let the packets be multicast again, at the end of the process. It blocks."""
-        self._direct_group(None)
+        _direct_group(self._path, None)
         for keeper in (self._sending, self._receiving):
             nftables_io.remove(keeper.present if keeper.failure else keeper.wanted)
 
@@ -102,12 +122,12 @@ class SyncUnicast:
             self._sending.when_applied(self._leave_group_to_rule)
         else:
             # A switch discards a frame for the port from which it has come.
-            self._direct_group(None if macs is None else macs[0] if macs else self.own_mac)
+            _direct_group(self._path, None if macs is None else macs[0] if macs else self.own_mac)
             self._want(self._sending, None)
 
     def _leave_group_to_rule(self) -> None:
         if self._sending.wanted is not None:
-            self._direct_group(None)
+            _direct_group(self._path, None)
 
     def _find_recipients(self, path: SyncPath) -> list[str] | None:
         """Return the MAC addresses of the partners that are present, or None unless all partners are known."""
@@ -128,18 +148,6 @@ class SyncUnicast:
         macs = set(self._macs.values())
         is_shared = self.own_mac in macs  # as with a daemon on the interface of `use_vmac`
         return None if None in macs or is_shared else sorted(filter(None, macs))
-
-    def _direct_group(self, mac: str | None) -> None:
-        """Send the group's packets to this MAC address. None: to the group's own."""
-        if (path := self._path) is None:
-            return
-        with contextlib.suppress(OSError), inside(path.namespace):  # the interface is gone, and its entries with it
-            if (interface := neighbours_io.read_ethernet(path.interface)) is None:
-                return
-            entry = neighbours_io.read_neighbour(interface.number, path.group)
-            wanted = Neighbour(NUD_PERMANENT, mac) if mac else Neighbour(NUD_NOARP, path.group_mac)
-            if entry != wanted:
-                neighbours_io.write_neighbour(interface.number, path.group, wanted)
 
     @staticmethod
     def _want(keeper: TableKeeper[Table], table: Table | None) -> None:

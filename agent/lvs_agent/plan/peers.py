@@ -125,12 +125,13 @@ def plan(document: model.Document) -> Plan:
         is_unicast=any(one.unicast_peer for one in document.vrrp_instances),
         relayed=_plan_relayed(document, has_nat=bool(quiet.servers)),
         page=http_settings(document).find_page(),
-        sync_path=_plan_sync_path(document, tuple(address for address, _port in peers)) if key else None,
+        sync_path=plan_sync_path(document) if key else None,
     )
 
 
-def _plan_sync_path(document: model.Document, partners: tuple[str, ...]) -> SyncPath | None:
-    """With a TTL above 1, the user means the packets to pass multicast routers."""
+def plan_sync_path(document: model.Document) -> SyncPath | None:
+    """Return where the sync daemon's packets go to the partners alone. A TTL above 1 means that they are routed."""
+    partners = tuple(str(ip_address(one.address)) for one in effective.global_defs(document).peers)
     daemon = effective.sync_daemon(document)
     if daemon is None or not document.virtual_servers or not partners:
         return None

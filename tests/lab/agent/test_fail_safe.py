@@ -154,6 +154,25 @@ def test_a_backup_reports_that_the_master_has_other_addresses(segment) -> None:
     backup.expect(lambda: not backup.problems())
 
 
+def test_release_lets_the_sync_daemon_of_another_engine_use_multicast(segment) -> None:
+    def list_leftovers() -> list[bool]:
+        entries, tables = director.run("ip", "neigh", "show", "nud", "permanent"), director.run("nft", "list", "tables")
+        return ["224.0.0.81" in entries, "lvs_agent_sync" in tables]
+
+    director, _partner = segment.add(), segment.add()
+    settings = LINK.replace("}", " lvs_sync_daemon eth0\n @lvs_agent ipvs_optional\n}")
+    director.up(settings + instance(150) + SERVICE)
+    director.expect(lambda: list_leftovers() == [True, True])
+    pids = [director.program.pid, *(one["pid"] for one in director.status()["processes"].values() if one["pid"])]
+    for number in (signal.SIGSTOP, signal.SIGKILL):
+        for pid in pids:
+            os.kill(pid, number)
+    director.expect(lambda: not any(os.path.exists(f"/proc/{pid}/cwd") for pid in pids))
+    assert list_leftovers() == [True, True]
+    assert "nothing of it is left" in director.run(*director.command("release", str(director.conf)))
+    assert list_leftovers() == [False, False]
+
+
 def test_release_removes_the_rules_of_a_shared_address(segment) -> None:
     director = segment.add()
     director.up(LINK + instance(150, "@lvs_agent active_active"))
