@@ -47,8 +47,11 @@ _METHODS = {Forward.MASQ: "NAT", Forward.TUN: "TUN"}
 class Prober:
     """The probes of one file on this host."""
 
-    def __init__(self, document: model.Document) -> None:
+    def __init__(self, document: model.Document, *, awaits_checks: bool = True) -> None:
+        """awaits_checks: a round goes on while a health check may be about to take a failing server out."""
         self.plan = plan_probes(document)
+        for probe in self.plan.probes.values():
+            probe.target["request"]["is_checked"] &= awaits_checks
         self._links: dict[str, Link] = {}
         self._links_expire_at = 0.0
         self._samples: dict[tuple[str, str], clients.Sample] = {}

@@ -204,17 +204,18 @@ class Rounds:
             elif pool.obstacle:
                 self._skip(name, pool.obstacle)
             else:
-                due = now + SUSPECT_INTERVAL if self._is_floating_site(name) else self._find_next_turn()
-                self.records[name] = note_served(self.records[name], due, now)
+                self.records[name] = note_served(self.records[name], self._find_due(name), now)
         for name, clients in answers.clients.items():
             self.records[name] = note_clients(self.records[name], clients, now)
         self._save_passes()
         self._finish()
 
-    def _is_floating_site(self, name: str) -> bool:
-        """Return whether a round is a single request for a page, which says little unless it is frequent."""
+    def _find_due(self, name: str) -> float:
+        """Return when a served probe runs again. A page that no check requests needs more samples than a path."""
         probe = self._prober.plan.probes[name]
-        return probe.key is None and probe.target["request"]["kind"] in (HTTP, PAGE)
+        if probe.target["request"]["kind"] not in (HTTP, PAGE) or probe.request.repeats_check:
+            return self._find_next_turn()
+        return self._find_next_turn(INTERVAL / 2) if probe.key else self._loop.now() + SUSPECT_INTERVAL
 
     def _read_checks(self, name: str) -> Checks:
         return self._ports.read_checks(self._prober.plan.probes[name].pool_name)
@@ -238,9 +239,9 @@ class Rounds:
     def _skip(self, name: str, reason: str) -> None:
         self.records[name] = note_skipped(self.records[name], reason, self._find_next_turn())
 
-    def _find_next_turn(self) -> float:
+    def _find_next_turn(self, interval: float = INTERVAL) -> float:
         """Healthy probes share their times, because a round costs more than its requests."""
-        return self._origin + ((self._began + 1 - self._origin) // INTERVAL + 1) * INTERVAL
+        return self._origin + ((self._began + 1 - self._origin) // interval + 1) * interval
 
     def _run(self, work: Callable[[], Any], done: Callable[[Any], None]) -> None:
         number = self._number

@@ -48,10 +48,10 @@ _RANKS = {state: rank for rank, state in enumerate(State)}
 
 
 def open_prober(document: model.Document) -> Prober:
-    """Plan the probes of a file."""
+    """Plan the probes of a file. The time for which a failure must last already waits for the health checks."""
     from ..measure.host_io import Prober  # noqa: PLC0415 - the link must not wait for these imports
 
-    return Prober(document)
+    return Prober(document, awaits_checks=False)
 
 
 class Probes:

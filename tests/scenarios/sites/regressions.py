@@ -21,6 +21,9 @@ REGRESSIONS = {
         Site(features=("front_closes", "deep_health")), Fault(2, "lose_backend", 16)
     ),
     "keep-alive clients of a failing real server": _make(Site(BALANCED), Fault(5.08, "fail_all_pages", 70), seed=89),
+    "real servers that shed more than half of their load": _make(
+        Site(BALANCED), Fault(3.4, "overload_with_503", 78, level=1)
+    ),
     "a full proxy": _make(Site(), Fault(1, "fill_up", 70)),
     "a full proxy that is bound to the VIP": _make(Site(features=("bound",)), Fault(5.44, "fill_up", 15), seed=118),
     "the backend of proxies that are bound to the VIP": _make(
