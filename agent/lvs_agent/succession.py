@@ -318,7 +318,7 @@ def renew(record: Record, primary: str, witnesses: Mapping[str, Witness]) -> Rec
             rejected=frozenset([known.name] if known is not None and known.descends_from(lineage) else []),
             settled=None if lineage is None else lineage.position,
             copies=copies,
-            missing=0 if lineage is None or lineage.sources else lineage.count_missing(record.position, known),
+            missing=0 if lineage is None else _count_loss(record, lineage),
         )
     if lineage is None:
         return record
@@ -326,6 +326,12 @@ def renew(record: Record, primary: str, witnesses: Mapping[str, Witness]) -> Rec
         lineage = (known or Lineage(lineage.name, lineage.sources))._replace(position=lineage.position)
     is_renamed = known is not None and known.parent is not None and known.name != lineage.name
     return record._replace(lineage=lineage, former=known if is_renamed else record.former, copies=copies)
+
+
+def _count_loss(record: Record, lineage: Lineage) -> int:
+    """Half of a pair may still get what it lacks. And pg_upgrade gives the same data another system identifier."""
+    is_comparable = record.lineage is not None and record.lineage.system == lineage.system and not lineage.sources
+    return lineage.count_missing(record.position, record.lineage) if is_comparable else 0
 
 
 def _has_partner(lineage: Lineage, witnesses: Mapping[str, Witness]) -> bool:

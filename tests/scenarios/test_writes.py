@@ -147,7 +147,7 @@ def test_pg_upgrade_ends_with_clients_served(is_floating):
         first.create()
         second.join(first)
         world.run(5)
-        assert play(world) == 1
+        assert (play(world), read_problems(world)) == (1, {})
 
 
 @both_ways
