@@ -59,9 +59,10 @@ def test_overload_moves_the_vip_once_and_is_critical(overload, responses, option
         assert row["cause"].startswith("check service is down (HTTP_GET")
 
 
-def test_a_page_that_sheds_all_checks_moves_the_vip_twice(overload):
+@pytest.mark.parametrize("responses", [SHEDDING, (*SHEDDING * 40, PASSES)], ids=["all", "nearly all"])
+def test_a_page_that_sheds_its_checks_moves_the_vip_twice(overload, responses):
     with start() as (site, master, backup):
-        overload(SHEDDING)
+        overload(responses)
         site.run(WELL_TIME + 20)
         assert site.list_masters() == [backup.name, master.name]
 
@@ -135,7 +136,8 @@ def test_a_late_error_is_no_slowness(monkeypatch, is_error):
         site.await_holder(backup)
         site.change(HANGS, backup)
         site.run(3)
-        assert situations[-1]["is_slow"] is not is_error
+        symptom = situations[-1]["is_slow"], situations[-1]["error_interval"]
+        assert symptom == ((False, pytest.approx(3.2, abs=0.05)) if is_error else (True, 0))
         site.change(PASSES, master)
         site.run(10)
         assert site.list_holders() == [master if is_error else backup]

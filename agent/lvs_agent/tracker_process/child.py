@@ -237,7 +237,8 @@ class Tracker:
         if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
             return
         if key.waits_longer:
-            self._verdicts.record_late(key.service, key.condition, attempted)
+            last = self._runner.context.tasks[key].last
+            self._verdicts.record_late(key.service, key.condition, attempted, last.duration if last else 0.0)
             self._report()
             return
         outcome = self._follow_binding(key, attempted)

@@ -40,6 +40,8 @@ class Failures(NamedTuple):
     late_errors: int = 0
     """How many responses in a row came after the timeout and were errors, as from a proxy whose backends hang."""
     has_late_success: bool = False
+    lateness: float = 0.0
+    """How long the last of those errors took."""
 
     @property
     def shows_hang(self) -> bool:
@@ -71,7 +73,7 @@ class Hold(NamedTuple):
         if failures.shows_hang:
             return False
         if failures.shows_only_errors:  # an application that sheds load may reject each check
-            return self.is_second_try and self.is_prompt(failures)
+            return self.is_second_try and self.failed_promptly
         return self.failed_promptly or self.is_second_try
 
 

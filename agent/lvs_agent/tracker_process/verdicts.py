@@ -135,14 +135,14 @@ class Verdicts:
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
 
-    def record_late(self, name: str, condition: Condition, outcome: Outcome) -> None:
+    def record_late(self, name: str, condition: Condition, outcome: Outcome, seconds: float) -> None:
         """Note what a request has got that waited longer than the check does. The verdict stays."""
         before = self._results[name, condition]
         failures = before.failures
         if outcome.ok:
             failures = failures._replace(late_errors=0, has_late_success=True)
         elif outcome.kind is FailureKind.BAD_RESPONSE:
-            failures = failures._replace(late_errors=failures.late_errors + 1)
+            failures = failures._replace(late_errors=failures.late_errors + 1, lateness=seconds)
         self._results[name, condition] = before._replace(failures=failures)
 
     def record_silence(self, name: str, condition: Condition, text: str, now: float) -> None:
@@ -194,11 +194,12 @@ class Verdicts:
         down = {each: self._results[name, each] for each in plan.conditions if not self._results[name, each].score.up}
         is_slow = all(result.is_slow for result in down.values())
         is_stopping = any(result.kind is FailureKind.REFUSED for result in down.values())
-        errors = [each for each, result in down.items() if result.failures.attempts and not result.failures.timeouts]
+        errors = {each: result for each, result in down.items() if result.failures.attempts and not result.is_slow}
         is_of_page = any(isinstance(condition, PageCondition) for condition in errors)
         if is_stopping or not errors or (is_of_page and is_bound_to_vip):
             return Symptom(is_slow)
-        return Symptom(is_slow, min(map(plan.find_interval, errors)), is_of_page)
+        interval = min(plan.find_interval(each) + result.failures.lateness for each, result in errors.items())
+        return Symptom(is_slow, interval, is_of_page)
 
     def list_failures(self, name: str) -> list[Failures]:
         """Return those of each condition of a check."""
