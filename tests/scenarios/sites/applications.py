@@ -13,6 +13,7 @@ CLIENT, LOOPBACK = "198.51.100.1", "127.0.0.1"
 CLOSED = 0
 """In place of a status: the connection ends without a response."""
 RESPONSE_TIME, SLOW_FRONT_TIME, SLOW_TIME = 0.002, 7.0, 3.0
+RELEASE_TIME = 19.0
 LOAD_MEMORY = 1.5
 """Seconds in which the load of a request fades."""
 LIMIT_INTERVAL = 1.0
@@ -120,6 +121,7 @@ class Application:
     def _choose_response(self, source, page, luck, is_new):
         """Return the status, and the seconds until it is sent."""
         troubles, is_excess = self.troubles, luck < self._find_excess()
+        is_released = "changed_later" not in self._features or self._network.now >= RELEASE_TIME
         if troubles["full"] and is_excess and is_new:
             return CLOSED, math.inf
         if page in HEALTH_PAGES:
@@ -128,8 +130,8 @@ class Application:
             if "deep_health" not in self._features:
                 return 200, RESPONSE_TIME
         else:
-            status = self._guard(source)
-            if status is None and page == FRONT_PAGE:
+            status = self._guard(source) if is_released else None
+            if status is None and page == FRONT_PAGE and is_released:
                 status = next((status for name, status in _FRONT_STATUSES.items() if name in self._features), None)
             if status is None and troubles["maintenance"]:
                 status = 503
@@ -140,7 +142,7 @@ class Application:
         for trouble, status in _OVERLOAD_STATUSES.items():
             if troubles[trouble] and is_excess:
                 return status, RESPONSE_TIME
-        if page == FRONT_PAGE and "slow_front" in self._features:
+        if page == FRONT_PAGE and "slow_front" in self._features and is_released:
             return 200, SLOW_FRONT_TIME
         is_slow = troubles["slow"] or (troubles["overload_slow"] and is_excess)
         return 200, SLOW_TIME if is_slow else RESPONSE_TIME

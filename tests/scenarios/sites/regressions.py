@@ -13,24 +13,20 @@ def _make(site, *faults, seed=1):
 REGRESSIONS = {
     "overload that follows the VIP": _make(Site(), Fault(1, "overload_with_502", 70)),
     "a site that sheds its load": _make(Site(), Fault(1, "overload_with_503", 70)),
-    "real servers that shed their load": _make(Site(BALANCED), Fault(3.4, "overload_with_503", 78), seed=35),
+    "real servers that shed their load": _make(Site(BALANCED), Fault(3.4, "overload_with_503", 78, level=1)),
     "a maintenance page on one host after the other": _make(Site(), Fault(1, "show_maintenance_page", 40)),
-    "a hang beside a slow front page": _make(Site(features=("slow_front",)), Fault(1, "hang", 70)),
+    "a hang beside a slow front page": _make(Site(features=("slow_front", "changed_later")), Fault(56, "hang", 50)),
     "a hang behind an allow-list": _make(Site(FLOATING, "port", ("allow_list_closes",)), Fault(5, "hang", 73)),
     "keep-alive clients of a failing proxy": _make(
         Site(features=("front_closes", "deep_health")), Fault(2, "lose_backend", 16)
     ),
     "keep-alive clients of a failing real server": _make(Site(BALANCED), Fault(5.08, "fail_all_pages", 70), seed=89),
-    "real servers that shed more than half of their load": _make(
-        Site(BALANCED), Fault(3.4, "overload_with_503", 78, level=1)
-    ),
-    "a full proxy": _make(Site(), Fault(1, "fill_up", 70)),
     "a full proxy that is bound to the VIP": _make(Site(features=("bound",)), Fault(5.44, "fill_up", 15), seed=118),
     "the backend of proxies that are bound to the VIP": _make(
-        Site(features=("bound", "deep_health")), Fault(1, "fail_shared_backend", 70)
+        Site(features=("bound", "deep_health")), Fault(1, "fail_all_at_random", 35, level=1)
     ),
-    "a healthy site with a slow front page": _make(Site(features=("slow_front",))),
-    "a healthy site that closes connections for other names": _make(Site(features=("front_closes",))),
+    "a healthy site with a slow front page": _make(Site(features=("slow_front", "changed_later"))),
+    "a healthy site that closes connections for other names": _make(Site(features=("front_closes", "changed_later"))),
     "a health page with another name fails on all hosts": _make(
         Site(FLOATING, "status"), Fault(1, "fail_all_health_pages", 30)
     ),

@@ -41,6 +41,7 @@ GUARDS = ("limit_503", "limit_429", "allow_list_403", "allow_list_closes")
 OTHER_FEATURES = {
     "deep_health": 0.4,  # the health page passes through the backend, and so shares the fate of the other pages
     "bound": 0.12,  # the proxy listens only on the VIP
+    "changed_later": 0.4,  # the front page and the guard come with a release, after the agents have seen / work
 }
 """With the share of the seeds that have each."""
 
