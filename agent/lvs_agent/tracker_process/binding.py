@@ -17,6 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check
 
 from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind
+from ..finishing.departure import ERROR_TIMEOUT
 from .verdicts import TIMEOUTS
 
 if TYPE_CHECKING:
@@ -31,13 +32,13 @@ class Binding(NamedTuple):
     """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since.
 
     memory: the seconds for which that failure counts; 0 until the VIP has left.
-    kind: how it failed. A timeout must not come back as an error, which would reset the connections that still work.
+    errors_since: since when it had got nothing but errors at the VIP.
     """
 
     address: str = LOCAL_ADDRESS
     failed_at: float = -math.inf
     memory: float = 0.0
-    kind: FailureKind = FailureKind.SILENT
+    errors_since: float = math.inf
 
 
 class Host(NamedTuple):
@@ -69,7 +70,7 @@ def follow(
     held = [address for address in vips if address in host.addresses and places.may_trust_socket]
     address = next(iter((*own, *held)), LOCAL_ADDRESS)
     if address == binding.address and address in held:
-        return Binding(address) if outcome.ok else binding._replace(failed_at=now, kind=_choose_kind(outcome)), outcome
+        return Binding(address) if outcome.ok else _note_failure(binding, outcome, now), outcome
     if vips and address == LOCAL_ADDRESS:
         if binding.address in vips:
             binding = binding._replace(memory=min(MAX_MEMORY, 2 * binding.memory or FIRST_MEMORY))
@@ -79,8 +80,9 @@ def follow(
     return Binding(address), outcome
 
 
-def _choose_kind(failure: Outcome) -> FailureKind:
-    return FailureKind.SILENT if failure.kind in TIMEOUTS else FailureKind.BAD_RESPONSE
+def _note_failure(binding: Binding, failure: Outcome, now: float) -> Binding:
+    errors_since = math.inf if failure.kind in TIMEOUTS else min(binding.errors_since, now)
+    return binding._replace(failed_at=now, errors_since=errors_since)
 
 
 def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Outcome:
@@ -89,5 +91,7 @@ def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Out
         return Outcome(False, text, kind=FailureKind.REFUSED)
     if now - binding.failed_at < binding.memory:
         text = f"it listens only on {vip}, and failed when this host last had that address"
-        return Outcome(False, text, kind=binding.kind)
+        # An error resets connections, which timeouts and the occasional errors of an overload must not do.
+        have_errors_lasted = binding.failed_at - binding.errors_since >= ERROR_TIMEOUT
+        return Outcome(False, text, kind=FailureKind.BAD_RESPONSE if have_errors_lasted else FailureKind.SILENT)
     return Outcome(True, f"it listens only on {vip}, and is not asked while another host has that address")

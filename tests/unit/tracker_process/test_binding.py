@@ -46,10 +46,19 @@ def test_a_failure_at_the_vip_counts_for_a_while_after_the_vip_has_left():
     assert follow(binding, REFUSED, HEALTH, Host(80, [VIP], BACKUP), FIRST_MEMORY)[1].ok
 
 
-@pytest.mark.parametrize("kind", [FailureKind.SILENT, FailureKind.BAD_RESPONSE])
-def test_that_failure_is_a_timeout_or_an_error_as_it_was(kind):
-    binding, _outcome = follow(Binding(VIP), Outcome(False, "", kind=kind), HEALTH, Host(80, [VIP], MASTER), 0.0)
-    assert follow(binding, PASSED, HEALTH, Host(80, [VIP], BACKUP), 1.0)[1].kind is kind
+@pytest.mark.parametrize(
+    ("outcomes", "kind"),
+    [
+        ([ERROR, ERROR, ERROR], FailureKind.BAD_RESPONSE),
+        ([ERROR, PASSED, ERROR], FailureKind.SILENT),
+        ([ERROR, ERROR, Outcome(False, "", kind=FailureKind.SILENT)], FailureKind.SILENT),
+    ],
+)
+def test_that_failure_is_an_error_only_after_nothing_but_errors(outcomes, kind):
+    binding = Binding(VIP)
+    for second, outcome in enumerate(outcomes):
+        binding, _outcome = follow(binding, outcome, HEALTH, Host(80, [VIP], MASTER), second)
+    assert follow(binding, PASSED, HEALTH, Host(80, [VIP], BACKUP), 3.0)[1].kind is kind
 
 
 def test_a_repeated_failure_at_the_vip_counts_twice_as_long():
