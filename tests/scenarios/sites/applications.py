@@ -42,7 +42,7 @@ class Application:
         self.troubles, self.connections = Counter(), set()
         self.capacity = math.inf
         """The requests of clients that it can serve in a second."""
-        self.error_share = 0.0
+        self.error_share, self.started_at = 0.0, -math.inf
         self.withholds_refusals = False
         self._load, self._loaded_at, self._stopped_at = 0.0, 0.0, -math.inf
         self._admitted_at, self._pending, self._unread = {}, [], []
@@ -84,6 +84,8 @@ class Application:
 
     def end(self, trouble):
         self.troubles[trouble] -= 1
+        if trouble == "stopped":
+            self.started_at = self._clock.now
         if self.is_working:
             unread, self._unread = self._unread, []
             for reply, request in unread:

@@ -64,6 +64,8 @@ def _find_application(host, address):
     """Return the application that a director reaches at an address, or None, and the address that it comes from."""
     if address in (LOOPBACK, host.addresses[FRONT]) or (address == VIP and host.holds(VIP)):
         return host.application, address
+    if address == VIP:
+        return getattr(host.cluster.find_receiver(), "application", None), host.addresses[FRONT]
     is_reachable = address in host.cluster.applications and host.cluster.is_reachable(address)
     return host.cluster.applications[address] if is_reachable and host.is_reachable() else None, host.addresses[FRONT]
 

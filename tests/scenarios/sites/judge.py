@@ -51,6 +51,14 @@ def bound_proxy(run, loss):
     return "bound" in run.site.features and loss.server.has_better_server
 
 
+def dead_master(run, loss):
+    """A dead application loses the VIP at once, also to one that fails its check: only the latter may serve anybody.
+
+    The usual file needs some seconds for that. It gains if the dead one is back by then, and the other serves nobody.
+    """
+    return run.site.kind == FLOATING and loss.server.replaces_dead_server
+
+
 def _find_excess(ours, usual, results, exceptions, used):
     """Return our losses and the number of the usual file's, each without as many exceptions as it takes."""
     lost, baseline = ([each for each in results(run.clients) if each.failure] for run in (ours, usual))
@@ -85,7 +93,7 @@ def chance(run, baseline):
 
 
 def _check_requests(ours, usual, used):
-    lost, baseline = _find_excess(ours, usual, lambda clients: clients.requests, (unseen_fault,), used)
+    lost, baseline = _find_excess(ours, usual, lambda clients: clients.requests, (unseen_fault, dead_master), used)
     if len(lost) > baseline + chance(ours, baseline):
         yield f"requests: {len(lost)} failed ({_describe(lost)}), against {baseline}"
     used[chance.__name__] += len(lost) > baseline

@@ -24,6 +24,8 @@ FIRST_PORT = 1024
 ACTIVE_STATES = ("SYN_RECV", "ESTABLISHED")
 CLOSED_ENTRY_TIME, HALF_OPEN_ENTRY_TIME = 10.0, 60.0
 """Seconds for which IPVS lists a connection that has ended, and one whose handshake has not."""
+RETURN_TIME = 4.0
+"""Seconds in which the VIP and its clients return to an application that has started again."""
 RESPONSE_MEMORY = 2.2
 """Seconds between two timeouts of the short form's check, at which the tracker looks at the connections."""
 _TABLE = re.compile(r"(add|delete) (\w+) \w+ (\w+)")
@@ -45,6 +47,8 @@ class Circumstances(NamedTuple):
     """It passes the checks that the operator has declared."""
     has_better_server: bool = False
     """It fails them, and another one passes."""
+    replaces_dead_server: bool = False
+    """It fails them, and another one does not run, or has only just started again."""
 
 
 class Connection:
@@ -138,7 +142,11 @@ class Network(Cluster):
     def examine(self, application):
         passing = [each for each in self.applications.values() if each.passes(self.site.checked_pages)]
         passes = application in passing
-        return Circumstances(not application.is_working, passes, bool(passing) and not passes)
+        others = (each for each in self.applications.values() if each is not application)
+        has_dead_server = any(not each.is_running or each.started_at > self.clock.now - RETURN_TIME for each in others)
+        return Circumstances(
+            not application.is_working, passes, bool(passing) and not passes, has_dead_server and not passes
+        )
 
     def abort(self, connection, by="agent"):
         """Destroy the server's socket."""
