@@ -6,7 +6,7 @@ import pytest
 
 from .cluster.shortcuts import take_shortcuts
 from .directors.director import read_config
-from .sites import boundary, judge, mechanisms
+from .sites import boundary, judge, mechanisms, schedule
 from .sites.regressions import REGRESSIONS
 from .sites.runs import Run
 from .sites.schedule import Fault, Schedule
@@ -23,6 +23,26 @@ def _shortcuts():
 @pytest.mark.parametrize("name", REGRESSIONS)
 def test_an_earlier_fault_stays_fixed(name):
     assert judge.find_violation(REGRESSIONS[name]) == ""
+
+
+@pytest.mark.usefixtures("_shortcuts")
+@pytest.mark.parametrize("first", range(0, 100, 10))
+def test_ten_generated_sites_fare_no_worse(first):
+    violations = {seed: judge.find_violation(schedule.draw(seed)) for seed in range(first, first + 10)}
+    assert {seed: text for seed, text in violations.items() if text} == {}
+
+
+@pytest.mark.usefixtures("_shortcuts")
+@pytest.mark.parametrize(
+    ("name", "site", "fault", "rule"),
+    [
+        ("fail-open", Site(), Fault(1, "fail_all_health_pages", 15), "streams"),
+        ("reset-for-errors", Site(), Fault(1, "fail_all_pages", 30), "requests"),
+        ("bad-response-timeout", Site(BALANCED), Fault(1, "fail_all_pages", 30), "requests"),
+    ],
+)
+def test_the_loss_without_a_mechanism_is_found(name, site, fault, rule):
+    assert mechanisms.find_need(name, Schedule(1, site, (fault,))).startswith(rule)
 
 
 @pytest.mark.parametrize("name", mechanisms.MECHANISMS)

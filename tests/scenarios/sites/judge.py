@@ -6,6 +6,7 @@ Each rule yields its violations, whose first word names the rule. A run in which
 the exceptions here. The docstring of each is its reason.
 """
 
+import itertools
 import math
 from collections import Counter
 
@@ -17,19 +18,31 @@ CLEAN_TIME = 60.0
 """The most seconds for which `status` may be clean while most requests fail."""
 ALARM_TIME = 45.0
 """Seconds after a fault in which `status` may still be critical."""
+DELAYS = (1.5, 3.0, 4.5)
+"""They divide the usual file's intervals of 2 s and of 6 s into four equal parts."""
+REQUESTS_FOR_A_STREAM = 5
 
 
 def find_violation(schedule, used=None):
     """Return the first violation, or ''. used: a Counter for the exceptions that the schedule needs."""
-    return compare(Run(schedule).record(), Run(schedule, is_usual=True).record(), used)
+    used, needed = Counter() if used is None else used, Counter()
+    ours = Run(schedule).record()
+    loss = find_loss(ours, Run(schedule, is_usual=True).record(), needed)
+    if loss and not phase(ours):
+        return loss
+    used.update([phase.__name__] if loss else needed)
+    return next(itertools.chain(_check_silence(ours, used), _check_alarms(ours)), "")
 
 
-def compare(ours, usual, used=None):
-    used = Counter() if used is None else used
-    for rule in (_check_streams, _check_requests, _check_silence, _check_alarms):
-        for violation in rule(ours, usual, used):
-            return violation
-    return ""
+def find_loss(run, other, used):
+    """Return how the clients of a run fare worse than those of another, or ''."""
+    return next(itertools.chain(_check_streams(run, other, used), _check_requests(run, other, used)), "")
+
+
+def phase(ours):
+    """The usual file checks so seldom that it may miss a fault by luck. It does no better if the fault comes later."""
+    others = (Run(ours.schedule, is_usual=True, delay=delay).record() for delay in DELAYS)
+    return any(not find_loss(ours, usual, Counter()) for usual in others)
 
 
 # Exceptions for losses. Each says whether it covers one, and the losses that it covers are left out of both runs.
@@ -76,14 +89,22 @@ def _describe(losses):
     return ", ".join(f"{count} {failure}" for failure, count in Counter(each.failure for each in losses).most_common())
 
 
-def find_loss(run, other):
-    """Return how the clients of a run fare worse than those of another, or ''."""
-    return next((text for rule in (_check_streams, _check_requests) for text in rule(run, other, Counter())), "")
+def trade(ours, usual, lost, baseline):
+    """Keep-alive clients leave a host with errors only by a reset, and the kernel cannot tell them from WebSockets.
+
+    That counts only where a declared check fails and passes elsewhere, and only if it saves many requests.
+    """
+    extra = len(lost) - baseline
+    resets = sum(each.failure == "reset by the agent" and each.server.has_better_server for each in lost)
+    failed, failed_before = (sum(bool(each.failure) for each in run.clients.requests) for run in (ours, usual))
+    return resets >= extra and failed_before - failed >= REQUESTS_FOR_A_STREAM * extra
 
 
 def _check_streams(ours, usual, used):
     lost, baseline = _find_excess(ours, usual, lambda clients: clients.streams, (dead_server, bound_proxy), used)
-    if len(lost) > baseline:
+    if len(lost) > baseline and trade(ours, usual, lost, baseline):
+        used[trade.__name__] += 1
+    elif len(lost) > baseline:
         yield f"streams: {len(lost)} broke ({_describe(lost)}), against {baseline}"
 
 
@@ -127,7 +148,7 @@ def _find_clean_outage(run, exceptions):
     return None
 
 
-def _check_silence(ours, _usual, used):
+def _check_silence(ours, used):
     exceptions = (no_web_site, hidden_page)
     if _find_clean_outage(ours, ()) is None:
         return
@@ -137,7 +158,7 @@ def _check_silence(ours, _usual, used):
     used.update(each.__name__ for each in exceptions if _find_clean_outage(ours, (each,)) is None)
 
 
-def _check_alarms(ours, _usual, _used):
+def _check_alarms(ours):
     for look in ours.looks:
         is_healthy = not any(begin <= look.time <= end + ALARM_TIME for begin, end in ours.fault_times)
         codes = sorted(code for severity, code in look.problems if severity == "critical")

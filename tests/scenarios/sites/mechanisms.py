@@ -9,6 +9,7 @@ import contextlib
 import functools
 import math
 import re
+from collections import Counter
 from types import SimpleNamespace
 from typing import Callable, NamedTuple
 from unittest import mock
@@ -68,7 +69,7 @@ MECHANISMS = {
 
 def find_need(name, schedule):
     """Return what the clients of a schedule lose without a mechanism, or ''."""
-    return judge.find_loss(_run_without(name, schedule), _record_clients(schedule))
+    return judge.find_loss(_run_without(name, schedule), _record_clients(schedule), Counter())
 
 
 def list_log_lines(name, schedule):

@@ -3,7 +3,7 @@
 """Shrunk schedules in which the short form once did worse than the usual file, or `status` was wrong."""
 
 from .schedule import Fault, Schedule
-from .sites import FLOATING, Site
+from .sites import BALANCED, FLOATING, Site
 
 
 def _make(site, *faults, seed=1):

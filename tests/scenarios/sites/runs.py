@@ -28,23 +28,28 @@ class Look(NamedTuple):
 
 
 class Run:
-    """edit_file: changes the text of each file of the short form."""
+    """edit_file: changes each file of the short form. delay: seconds by which clients and faults come later."""
 
-    def __init__(self, schedule, *, is_usual=False, edit_file=str):
+    def __init__(self, schedule, *, is_usual=False, edit_file=str, delay=0.0):
         self.schedule, self.site, self._is_usual = schedule, schedule.site, is_usual
+        self._delay, self._settled_at = delay, WARM_UP + delay
         site, numbers = self.site, range(1, self.site.directors + 1)
         texts = [site.write_usual_file(n) if is_usual else edit_file(site.write_short_form(n)) for n in numbers]
         self.network = (FloatingIp if site.kind == FLOATING else LoadBalancer)(texts, schedule.seed, site)
         self.applications = list(self.network.applications.values())
         """With a floating IP, the first is that of the master when the site was last calm."""
         self.clients, self.looks = Clients(self.network), []
-        self.fault_times = [(WARM_UP + each.at, WARM_UP + each.at + each.duration) for each in schedule.faults]
-        self.end = max((end + SETTLING_TIME for _begin, end in self.fault_times), default=WARM_UP + HEALTHY_TIME)
+        self.fault_times = [
+            (self._settled_at + each.at, self._settled_at + each.at + each.duration) for each in schedule.faults
+        ]
+        self.end = max(
+            (end + SETTLING_TIME for _begin, end in self.fault_times), default=self._settled_at + HEALTHY_TIME
+        )
 
     def record(self):
         with boundary.replace_host(), self.network as network:
             self._prepare()
-            network.run(WARM_UP)
+            network.run(self._settled_at)
             while network.now < self.end:
                 if not self._is_usual:
                     self._look()
@@ -70,9 +75,9 @@ class Run:
             clock.call_later(index * host.random.uniform(0.5, 2), host.start)
         for application in self.applications:
             application.withholds_refusals = "redispatch" in network.directors[0].text
-        clock.call_later(CLIENTS_START, self.clients.start)
+        clock.call_later(CLIENTS_START + self._delay, self.clients.start)
         for fault in self.schedule.faults:
-            clock.call_later(WARM_UP + fault.at, self._begin, fault)
+            clock.call_later(self._settled_at + fault.at, self._begin, fault)
 
     def _begin(self, fault):
         network = self.network
