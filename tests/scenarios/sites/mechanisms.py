@@ -46,7 +46,7 @@ MECHANISMS = {
     "crash-loop": _set(FLOATING, "vrrp.fitness.CRASH_LOOP", 0.0),
     "hurried-backup": _set(FLOATING, "vrrp.fitness.HURRIED_SKEW", 1.0),
     "hold": _skip(FLOATING, "tracker_process.verdicts.Verdicts.is_held", result=False),
-    "end-of-hold": _skip(FLOATING, "tracker_process.verdicts.serves_somebody", result=True),
+    "end-of-hold": _skip(FLOATING, "tracker_process.hold.Hold.keeps_vip", result=True),
     "failure-at-the-vip": _set(FLOATING, "tracker_process.binding.MAX_MEMORY", 0.0),
     "reset-for-errors": _skip(FLOATING, "finishing.departure.find_end_of_errors", math.inf),
     "reset-for-other-failures": _set(FLOATING, "finishing.departure.FAILING_TIMEOUT", math.inf),

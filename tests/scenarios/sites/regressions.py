@@ -13,6 +13,7 @@ def _make(site, *faults, seed=1):
 REGRESSIONS = {
     "overload that follows the VIP": _make(Site(), Fault(1, "overload_with_502", 70)),
     "a site that sheds its load": _make(Site(), Fault(1, "overload_with_503", 70)),
+    "real servers that shed their load": _make(Site(BALANCED), Fault(3.4, "overload_with_503", 78, level=1)),
     "a maintenance page on one host after the other": _make(Site(), Fault(1, "show_maintenance_page", 40)),
     "a hang beside a slow front page": _make(Site(features=("slow_front", "changed_later")), Fault(56, "hang", 50)),
     "a hang behind an allow-list": _make(Site(FLOATING, "port", ("allow_list_closes",)), Fault(5, "hang", 73)),
