@@ -69,7 +69,7 @@ def test_the_manual_shows_the_present_sentences_on_one_screen(given, shown):
         (None, "track: {path: /health, probe: {path: /cart}}", "GET /cart every 2 s", "other pages"),
         (None, "track: haproxy", "misses an application that gives errors or hangs", "GET"),
         (None, f"{PROXY}, preempt_delay: 60", "d1 recovers, it takes the VIP back after 60 s", "stays there"),
-        (None, f"{PROXY}, finish_timeout: 30", "resets the rest after 30 s", "300 s"),
+        (None, f"{PROXY}, finish_timeout: 30", "resets them after 30 s", "300 s"),
         (None, f"{PROXY}, peer_link: false", "A move breaks all open connections", "the backups send"),
         (None, f"{PROXY}, global_defs: {{peer_probe: false}}", "/health on port 80 every", "the backups send"),
         (None, f"{PROXY}, vip: [192.0.2.80, 192.0.2.81]", "192.0.2.80 with 192.0.2.81 (floating", "the backups send"),
@@ -92,7 +92,7 @@ def test_the_manual_shows_the_present_sentences_on_one_screen(given, shown):
         ("type: postgresql, patroni: true", "", "Only the primary gets clients", "go on getting"),
         ("delay_loop: {by_director: {d1: 7, d2: 8}}", "", "service on r1 and r2, as d2 has it", "balancer, as"),
         ("real_servers: [r1, {host: r2, delay_loop: 9}]", "", "(service on r2): Each director", "r1 and r2"),
-        ("vip: 192.0.2.81", f"{PROXY}, vip: [192.0.2.80, 192.0.2.81]", "the old host finishes", "(floating IP)"),
+        ("vip: 192.0.2.81", f"{PROXY}, vip: [192.0.2.80, 192.0.2.81]", "the old host still serves", "(floating IP)"),
     ],
 )
 def test_the_sentences_follow_the_keywords(service, beside, said, unsaid):

@@ -155,7 +155,7 @@ def _list_effects(tracker: Tracker, *, preempts: bool, word_of_kind: str) -> Ite
         yield "The result is reversed: a success counts as a failure, and a failure as a success [reverse]."
     if line.yields:
         yield "The VIP then moves to a host that passes."
-        yield f"If all hosts fail, the VIP stays, but it prefers a host whose application runs [{word_of_kind}]."
+        yield f"If all hosts fail, the VIP stays, unless only a backup still runs its application [{word_of_kind}]."
         if line.kind == "check":
             yield _describe_hold(preempts=preempts)
     elif line.weight:

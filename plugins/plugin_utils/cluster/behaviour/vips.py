@@ -148,7 +148,7 @@ def _describe_connections(
         return
     limit = format_seconds(instance.finish_timeout)
     yield (
-        f"After a move, the old host finishes its TCP connections, and resets the rest after {limit} [finish_timeout]."
+        f"After a move, the old host still serves its TCP connections, and resets them after {limit} [finish_timeout]."
     )
     yield "  They break at once if that host or its application dies."
     if any(tracker.line.yields for tracker in tracked):
@@ -157,7 +157,7 @@ def _describe_connections(
             "  If its check gets errors while the new master's passes, clients that go on sending are"
             f" reset after about {errors}."
         )
-        yield f"  If it serves no connection for {hang}, all are reset. Slowness alone resets nobody."
+        yield f"  If it fails and responds on none of them for {hang}, all are reset. Slowness alone resets nobody."
     if any(not tracker.line.yields and not tracker.line.weight for tracker in tracked):
         yield "  If it has given the VIP up for a failed check, all are reset."
 
