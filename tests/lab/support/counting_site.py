@@ -205,13 +205,11 @@ class Site:
         self.event = event
         if event in ("crash", "switchover", "restart", *MISHAPS):
             self.group.await_replicas()
-        if (
-            self.group.are_equal
-            and event in ("crash", "backup", "standby", "restart", "broken pair")
-            and not self._is_gathered()
-        ):
-            self._gather()
-            self._await_writes()
+        needs_first = self.group.are_equal and event in ("crash", "backup", "standby", "restart", "broken pair")
+        for _attempt in range(3):  # clients may return to the other server while the first one catches up
+            if needs_first and not self._is_gathered():
+                self._gather()
+                self._await_writes()
         print(time.strftime("%T"), event)
         begin = time.monotonic()
         getattr(self, "_cause_" + event.replace(" ", "_"))()
@@ -341,7 +339,8 @@ class Site:
 
     def _cause_broken_pair(self) -> None:
         """The other half cannot log in, and then the primary restarts. Rows on that half would reach this one later."""
-        host, (other,) = self.group.primary, self.group.list_others(self.group.primary)
+        host = self.group.primary = self.group.first
+        (other,) = self.group.list_others(host)
         begin = time.monotonic()
         self.group.break_replication(other)
         self._await_problem("does not keep up")
