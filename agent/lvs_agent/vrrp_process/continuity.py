@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 from ..vrrp import track
 from ..vrrp.events import Notice
 from ..vrrp.fitness import Grade, dump_grade, load_grade
+from ..vrrp.packet import Note
 from ..vrrp.router import State
 
 if TYPE_CHECKING:
@@ -24,6 +25,8 @@ if TYPE_CHECKING:
 SAVE_DELAY = 0.0005
 """Seconds for each router and tracked object from a change until it is saved, so that a failover comes first."""
 _SUBJECT, _GRADES = "routers", "grades"
+_SENDERS = "senders"
+"""By instance, the partner whose adverts have other addresses. A new process would take it for a stranger."""
 _EXAMINED_KINDS = ("script", "process", "bfd", "check")
 _UNFIT = "UNFIT"
 """Among the notified states: a BACKUP whose scripts were told FAULT."""
@@ -100,6 +103,14 @@ def _list_examined(instance: Instance) -> list[track.Tracked]:
     return [line for line in instance.tracked if line.kind in _EXAMINED_KINDS]
 
 
+def _hears_other_list(router: VirtualRouter) -> bool:
+    return router.last_advert is not None and Note.ADDRESSES in router.last_advert.notes
+
+
+def _parse_senders(value: Any) -> dict[str, bytes]:
+    return {name: bytes.fromhex(source) for name, source in value.items()}
+
+
 class Continuity:
     """Restores the previous process's record, and keeps that of this process."""
 
@@ -117,6 +128,7 @@ class Continuity:
         self._tracking, self._returning = tracking, returning
         self._notified: dict[str, str] = {}
         self._failbacks: dict[str, float] = {}
+        self._senders: dict[str, bytes] = {}
         self._last_states: Mapping[str, str] = {}
         self._has_begun = False
         self._is_save_due = False
@@ -129,6 +141,7 @@ class Continuity:
         """
         grades = self._memory.take(_GRADES, self._parse_grades) or {}
         self._tracking.grades = grades if states else {}
+        self._senders = self._memory.take(_SENDERS, _parse_senders) or {}
         record = self._memory.recall(parse_record).get(_SUBJECT) or infer_record(instances, states)
         if not states:
             failures = [entry for entry in record.verdicts if entry[0] in _EXAMINED_KINDS and entry[2] == 0]
@@ -152,6 +165,8 @@ class Continuity:
             if router is not None and router.machine.state is State.BACKUP:
                 router.machine = replace(router.machine, preempt_at=moment)
                 self._returning.resume_delay(name, moment)
+        for name in self._senders.keys() & self._routers.keys():
+            self._routers[name].heard_source = self._senders[name]
         self._last_states = {}
         self._has_begun = True
         self.save_soon()
@@ -212,5 +227,9 @@ class Continuity:
             self._memory.keep(_GRADES, grades)
         else:
             self._memory.forget(_GRADES)
+        if senders := {name: one.heard_source.hex() for name, one in self._routers.items() if _hears_other_list(one)}:
+            self._memory.keep(_SENDERS, senders)
+        else:
+            self._memory.forget(_SENDERS)
         self._before_save()
         self._memory.save()

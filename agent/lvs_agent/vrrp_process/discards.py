@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..vrrp.packet import AUTH_AH, Datagram, Discard
@@ -61,15 +62,16 @@ def is_from_peer(datagram: Datagram, plan: Instance) -> bool:
     return (datagram.source in plan.peers and not is_multicast(datagram.destination)) or _is_rival(datagram, plan)
 
 
-def is_from_stranger(datagram: Datagram, plan: Instance, last_source: bytes) -> bool:
+def is_from_stranger(datagram: Datagram, listed: Iterable[bytes], plan: Instance, last_source: bytes) -> bool:
     """Return whether a valid advert is from another cluster with our VRID, which must not take our VIPs away.
 
     A director has other addresses too while they are replaced on one after the other. It is then known as a peer, by
-    its signature, or as the sender of the last advert that was accepted.
+    its signature, or as the sender of the last advert that was accepted. listed: the advert's addresses.
     """
     is_signed = plan.auth_type == AUTH_AH or (plan.keys is not None and plan.keys.mode is Mode.ENFORCE)
     is_known = is_signed or datagram.source == last_source or datagram.source in plan.partners
-    return bool(plan.advertised) and not is_known and not is_from_peer(datagram, plan)
+    excluded = {vip.address for vip in plan.addresses}.difference(plan.advertised)
+    return bool(plan.advertised) and not is_known and excluded.isdisjoint(listed) and not is_from_peer(datagram, plan)
 
 
 def _is_rival(datagram: Datagram, plan: Instance) -> bool:

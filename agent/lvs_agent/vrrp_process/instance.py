@@ -357,9 +357,9 @@ class VirtualRouter:
     def judge(self, datagram: packet.Datagram, expect: packet.Expect, now: float) -> packet.ValidAdvert | None:
         """The advertisement, or None if it was discarded: counted by cause and logged once per LOG_PERIOD."""
         received = self._validate(datagram, expect)
-        has_other_list = isinstance(received, packet.ValidAdvert) and packet.Note.ADDRESSES in received.notes
-        if has_other_list and discards.is_from_stranger(datagram, self.plan, self.heard_source):
-            received = packet.Discard.ADDRESSES
+        if isinstance(received, packet.ValidAdvert) and packet.Note.ADDRESSES in received.notes:
+            is_foreign = discards.is_from_stranger(datagram, received.advert.addresses, self.plan, self.heard_source)
+            received = packet.Discard.ADDRESSES if is_foreign else received
         if isinstance(received, packet.Discard):
             self.discards[received.value] += 1
             self.reasons.refused(self.plan.name, received, datagram.source, now)

@@ -38,6 +38,7 @@ from ..vrrp.events import (
     TimerExpired,
 )
 from ..vrrp.pacing import Pacer
+from ..vrrp.packet import Note
 from ..vrrp.planned import STANDBY
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
@@ -568,7 +569,7 @@ class Routers:
             self.mastership.on_resignation(name)
         state, preempt_at = router.machine.state, router.machine.preempt_at
         self._deliver(name, event, now)
-        if router.machine.preempt_at != preempt_at:
+        if router.machine.preempt_at != preempt_at or Note.ADDRESSES in heard.notes:
             self.continuity.save_soon()
         self.returning.on_advert(name, advert.priority)
         if router.machine.state is State.MASTER:

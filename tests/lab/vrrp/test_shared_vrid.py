@@ -49,6 +49,20 @@ def test_the_vip_is_replaced_on_one_director_after_the_other_without_a_second_ma
     directors[first].conf.write_text(instance((150, 100)[first], address=OTHER_VIP))
     assert directors[first].ask("reload")["ok"]
     assert_yields(backup)
+    former = backup.pid("vrrp")
+    assert backup.ask("restart")["ok"]
+    backup.expect(lambda: backup.is_ready() and backup.pid("vrrp") != former, 30)
+    assert_yields(backup)
+
+
+def test_a_master_that_advertises_one_of_our_excluded_addresses_is_no_stranger(segment):
+    master, backup = segment.add(), segment.add()
+    master.up(instance(150, f"virtual_ipaddress_excluded {{\n{VIP}\n}}", address=OTHER_VIP))
+    master.expect(lambda: master.has(OTHER_VIP))
+    backup.up(instance(100, f"virtual_ipaddress_excluded {{\n{OTHER_VIP}\n}}"))
+    later = count_adverts(backup) + 5
+    backup.expect(lambda: count_adverts(backup) >= later)
+    assert "-> MASTER" not in backup.log()
 
 
 @pytest.mark.parametrize("is_linked", [True, False], ids=["link", "unicast"])
@@ -60,10 +74,11 @@ def test_a_director_that_starts_with_a_former_vip_yields_to_its_peer(segment, is
     assert_yields(backup)
 
 
-def assert_yields(backup):
-    def count_adverts():
-        return backup.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received", 0)
+def count_adverts(director):
+    return director.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received", 0)
 
-    later = count_adverts() + 5
-    backup.expect(lambda: count_adverts() >= later and "vrrp-foreign-master" in backup.problems())
+
+def assert_yields(backup):
+    later = count_adverts(backup) + 5
+    backup.expect(lambda: count_adverts(backup) >= later and "vrrp-foreign-master" in backup.problems())
     assert "-> MASTER" not in backup.log()
