@@ -8,8 +8,9 @@ connection, but the client repeats a SYN that got no answer. So the rules drop t
 client reaches the restarted application or another server.
 
 Clients must not hang on a port that stays closed. So only a port that has accepted a connection is silent, and only
-for three seconds after its first refusal, or until it accepts the next one. A port that goes on refusing, because a
-firewall sheds load or its program keeps crashing, does not fall silent again.
+for three seconds after its first refusal, or until it accepts the next one. If it then refuses a client that has
+already waited, silence does not help: a firewall sheds load, or the program keeps crashing. Such a port does not fall
+silent again while it goes on refusing.
 
 Ports are told apart by their address: an application that listens for its health check and not on the VIP refuses its
 clients at once.
@@ -29,7 +30,8 @@ _SILENT_FOR = "3s"
 _CLOSING_FOR = "100ms"
 """For so long after the first refusal, an accepted connection may be one that was under way when the port closed."""
 _REFUSING_FOR = "5s"
-"""Refusals that are less far apart have the same cause. It exceeds the pauses between a client's first SYNs."""
+"""Refusals that are less far apart have the same cause. It exceeds the pauses between a client's first SYNs, so a
+client that waits is remembered for as long."""
 _OPEN_FOR = "7d"
 """How long a port without clients counts as open. The kernel frees deleted elements only in a set with a timeout."""
 
@@ -69,22 +71,26 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
         commands += _follow_ports(f"inet {table}", family)
     for (family, port), listed in sorted(addresses.items()):
         source = f"{family} saddr {{ {', '.join(sorted(listed))} }}" + (f" tcp sport {port}" if port else "")
-        note_open = f"update @{family}_open {{ {family} saddr . tcp sport }}"
+        key = f"{family} saddr . tcp sport"
+        note_open = f"{key} != @{family}_closing update @{family}_open {{ {key} }}"
         commands.append(f"add rule inet {table} observe {_ACCEPTANCE} {source} {note_open}")
     return tuple(commands)
 
 
 def _follow_ports(table: str, family: str) -> list[str]:
-    """Return the sets with the states of the ports, and the rules by which an open one falls silent and recovers."""
-    key = f"{family} saddr . tcp sport"
+    """Return the sets of the ports' states and of the waiting clients, and the rules that keep them."""
+    key, client = f"{family} saddr . tcp sport", f"{family} daddr . tcp dport"
     options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
-    timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR, "refusing": _REFUSING_FOR}
-    opened, silent, closing, refusing = (f"@{family}_{state}" for state in timeouts)
-    fall_silent = " ".join(f"update {state} {{ {key} }}" for state in (closing, silent, refusing))
+    timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR}
+    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR)
+    opened, silent, closing, refusing, waiting = (f"@{family}_{state}" for state in timeouts)
+    fall_silent = f"delete {opened} {{ {key} }} update {closing} {{ {key} }} update {silent} {{ {key} }}"
+    go_on_refusing, withhold = f"update {refusing} {{ {key} }} accept", f"update {waiting} {{ {client} }} counter drop"
     return [
         *(f"add set {table} {family}_{state} {{ {options} timeout {time}; }}" for state, time in timeouts.items()),
-        f"add rule {table} observe {_REFUSAL} {key} {refusing} update {refusing} {{ {key} }} accept",
-        f"add rule {table} observe {_REFUSAL} {key} {opened} delete {opened} {{ {key} }} {fall_silent}",
+        f"add rule {table} observe {_REFUSAL} {key} {refusing} {go_on_refusing}",
+        f"add rule {table} observe {_REFUSAL} {key} {opened} {client} {waiting} {go_on_refusing}",
+        f"add rule {table} observe {_REFUSAL} {key} {opened} {fall_silent}",
         f"add rule {table} observe {key} {silent} {_ACCEPTANCE} {key} != {closing} delete {silent} {{ {key} }}",
-        f'add rule {table} withhold {_REFUSAL} oifname != "lo" {key} {silent} counter drop',
+        f'add rule {table} withhold {_REFUSAL} oifname != "lo" {key} {silent} {withhold}',
     ]

@@ -111,7 +111,6 @@ def test_a_restart_refuses_nobody_and_a_stop_refuses_everybody(lan):
     assert wait(lambda: count_withheld(lan.d1) >= len(places), 2) is not None
     listeners = [listen(*place) for place in places]
     assert [finish(client) for client in clients] == [(0, True)] * 4
-    becomes(lambda: count_refusing(lan.d1), 0)
     for listener in listeners:
         listener.close()
     clients = [begin(lan.client, *target) for target in targets]
@@ -148,16 +147,30 @@ def test_the_clients_that_a_firewall_rejects_do_not_hang_while_others_connect(la
     host.run("nft", "delete table inet shedding")
 
 
-def test_a_port_that_keeps_crashing_is_silent_only_once(lan):
-    with listen(lan.d1, VIP, 84):
-        assert finish(begin(lan.client, VIP, 84)) == (0, False)
-    waiting = begin(lan.client, VIP, 84)
-    with listen(lan.d1, VIP, 84):
-        assert finish(waiting) == (0, True)
-    for _crash in range(3):
-        assert finish(begin(lan.client, VIP, 84)) == (errno.ECONNREFUSED, False)
+def test_restarts_in_close_succession_refuse_nobody(lan):
+    with listen(lan.d1, VIP, 85):
+        assert finish(begin(lan.client, VIP, 85)) == (0, False)
+    for _restart in range(3):
+        waiting = begin(lan.client, VIP, 85)
+        with listen(lan.d1, VIP, 85):
+            assert finish(waiting) == (0, True)
+
+
+def test_a_port_that_has_crashed_again_when_a_client_returns_refuses_at_once(lan):
+    def crash():
         with listen(lan.d1, VIP, 84):
             assert finish(begin(lan.client, VIP, 84)) == (0, False)
+
+    crash()
+    waiting = begin(lan.client, VIP, 84)
+    assert (
+        wait(lambda: "expires" not in lan.d1.run("nft", "list set inet lvs_agent_refusals ip_closing"), 2) is not None
+    )
+    crash()
+    assert finish(waiting)[0] == errno.ECONNREFUSED
+    for _crash in range(3):
+        crash()
+        assert finish(begin(lan.client, VIP, 84)) == (errno.ECONNREFUSED, False)
 
 
 def test_a_port_that_is_open_only_on_another_address_refuses_at_once(lan):

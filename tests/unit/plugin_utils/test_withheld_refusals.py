@@ -51,7 +51,11 @@ CASES = {
 
 
 def list_sources(table):
-    return re.findall(r"== syn \| ack (.*) update", "\n".join(table.content)) if table else []
+    return (
+        re.findall(r"== syn \| ack (ip6? saddr {.*) ip6? saddr \. tcp sport !=", "\n".join(table.content))
+        if table
+        else []
+    )
 
 
 @pytest.mark.parametrize(("cluster", "on_server", "on_director", "on_holder"), CASES.values(), ids=CASES)
