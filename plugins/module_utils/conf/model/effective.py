@@ -321,7 +321,7 @@ def bad_response_timeout(virtual_server: model.VirtualServer) -> float:
     """The seconds for which a failed server that gives errors keeps its clients; 0 for no limit.
 
     With the checks and the grace time of a web site, the default frees them after about 9 s. keepalived's usual
-    file, with delay_loop 6 and three retries of 3 s, takes 9 to 15 s.
+    file, with delay_loop 6 and three retries of 3 s, stops forwarding their packets after 9 to 15 s.
     """
     if virtual_server.bad_response_timeout is not None:
         return virtual_server.bad_response_timeout
