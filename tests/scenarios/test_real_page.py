@@ -91,7 +91,7 @@ def test_a_named_page_counts_although_it_has_never_passed(monkeypatch):
         site.run(5)
         assert list_critical(master)
         backup.page_status = 200
-        assert site.await_holder(backup) < 12
+        assert site.await_holder(backup) < 8.5
 
 
 @pytest.mark.parametrize("seconds", [1, 20])

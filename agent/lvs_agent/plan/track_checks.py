@@ -162,8 +162,8 @@ class TrackCheck:
         """Return the failures in a row that take a condition down."""
         return max(self.fall, PAGE_FALL) if isinstance(condition, PageCondition) else self.fall
 
-    def find_patience(self, condition: Condition) -> Patience:
-        """Return how long a failure and a recovery have to last.
+    def find_patience(self, condition: Condition, *, was_slow: bool) -> Patience:
+        """Return how long a failure and a recovery have to last. was_slow: its last failure was a timeout.
 
         The master yields one request after its page is down. In a fault of all hosts, the page is then down on the
         backups too, and so they wait when it passes again.
@@ -172,7 +172,7 @@ class TrackCheck:
             return self.patience
         pause = condition.schedule.delay_loop
         lasting = (self.find_fall(condition) + 0.5) * pause
-        recovery = max(self.patience.failure, pause) + condition.check.endpoint.timeout
+        recovery = max(self.patience.failure, pause) + (condition.check.endpoint.timeout if was_slow else pause)
         return Patience(max(self.patience.failure, lasting), recovery)
 
     def find_interval(self, condition: Condition) -> float:

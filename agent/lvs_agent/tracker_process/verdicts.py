@@ -113,7 +113,8 @@ class Verdicts:
             return  # removed by a reload
         score = track.after_result(before.score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
-        grade = grade_attempt(before.grade, attempt, self._plans[name].find_patience(condition), now, is_up=score.up)
+        patience = self._plans[name].find_patience(condition, was_slow=before.kind in (*TIMEOUTS, None))
+        grade = grade_attempt(before.grade, attempt, patience, now, is_up=score.up)
         timeouts = before.failures.timeouts + 1 if outcome.kind in TIMEOUTS else 0
         attempts = before.failures.attempts + 1
         failures = before.failures._replace(attempts=attempts, timeouts=timeouts, has_responses=has_responses)
