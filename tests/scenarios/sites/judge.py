@@ -31,7 +31,7 @@ def find_violation(schedule, used=None):
     if loss and not phase(ours):
         return loss
     used.update([phase.__name__] if loss else needed)
-    return next(itertools.chain(_check_silence(ours, used), _check_alarms(ours)), "")
+    return next(itertools.chain(_check_silence(ours, used), _check_alarms(ours, used)), "")
 
 
 def find_loss(run, other, used):
@@ -158,9 +158,16 @@ def _check_silence(ours, used):
     used.update(each.__name__ for each in exceptions if _find_clean_outage(ours, (each,)) is None)
 
 
-def _check_alarms(ours):
+def withdrawn_page(run):
+    """A release turns a / that has worked into 503. To the directors, that is how a site without backends looks."""
+    return {"front_503", "changed_later"} <= set(run.site.features) and run.site.declared != "probe"
+
+
+def _check_alarms(ours, used):
     for look in ours.looks:
         is_healthy = not any(begin <= look.time <= end + ALARM_TIME for begin, end in ours.fault_times)
         codes = sorted(code for severity, code in look.problems if severity == "critical")
-        if is_healthy and codes:
+        if is_healthy and codes == ["not-served"] and withdrawn_page(ours):
+            used[withdrawn_page.__name__] = 1
+        elif is_healthy and codes:
             yield f"alarm: the site is healthy at {look.time:.0f}, and status is critical: {', '.join(codes)}"
