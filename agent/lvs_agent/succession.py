@@ -369,6 +369,11 @@ def has_deposed(record: Record, other: Record) -> bool:
     return record.term > other.term > 0 and other.primary != record.primary and has_replaced
 
 
+def has_outrun(record: Record, other: Record) -> bool:
+    """Return whether the writes of a pair have gone to this record's half while another record has the other half."""
+    return record.is_of_pair and other.primary != record.primary and record.is_lacked_by(other.lineage)
+
+
 def is_of_master(record: Record, before: Record | None, *, is_master: bool) -> bool:
     """Return whether a director is master with this record, or has been with the same election and may be again."""
     return is_master or (before is not None and before.term == record.term)

@@ -177,6 +177,17 @@ def test_after_a_partition_the_later_election_wins_before_any_write(kind, is_flo
 
 
 @both_ways
+@pytest.mark.parametrize("cut_off", [1, 2], ids=["the preferred director", "the other director"])
+def test_a_director_that_is_cut_off_with_the_idle_half_of_a_pair_does_not_bring_the_writes_there(is_floating, cut_off):
+    with begin("MySQL pair", is_floating) as world:
+        other = 3 - cut_off
+        assert play(world, ("restart", cut_off, 10), ("partition", cut_off, 25)) == other
+        assert play(world, ("break", cut_off, 0), ("heal", cut_off, 15)) == other
+        assert play(world, ("mend", cut_off, 10)) == other
+        assert read_problems(world) == {}
+
+
+@both_ways
 def test_the_disk_gets_each_election_at_once_and_a_position_every_ten_seconds(is_floating):
     with begin("PostgreSQL", is_floating) as world:
         path, texts = Path(world.directors.site.directors[0].disk) / "primaries.json", set()

@@ -26,6 +26,7 @@ from ..succession import (
     Witness,
     has_caught_up,
     has_deposed,
+    has_outrun,
     is_lagging,
     judge,
     mark_stale,
@@ -131,9 +132,15 @@ def choose_opinion(own: Opinion, others: list[Opinion]) -> Opinion | None:
     more elections is, and then the older choice. But a master that was cut off may have missed a promotion.
     """
     opinions = [one for one in (own, *others) if one.record.primary]
-    current = [one for one in opinions if not any(has_deposed(other.record, one.record) for other in opinions)]
+    current = [one for one in opinions if not any(_is_refuted(one, other) for other in opinions)]
     best = max(current, key=_rank_opinion, default=own)
     return None if best is own else best
+
+
+def _is_refuted(opinion: Opinion, by: Opinion) -> bool:
+    """An operator may elect a half that lags. That is heard at once, unlike an election in a partition."""
+    is_old = opinion.tenure is not None and opinion.tenure > RIVALRY_TIME
+    return has_deposed(by.record, opinion.record) or (is_old and by.is_master and has_outrun(by.record, opinion.record))
 
 
 def _rank_opinion(opinion: Opinion) -> tuple[bool, int, float]:

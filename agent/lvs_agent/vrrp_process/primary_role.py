@@ -18,9 +18,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective i
 
 from .. import primary_advice
 from ..ipc import messages
+from ..position import has_more
 from ..problem import Finding, make_finding
 from ..server_role import Role, keeps_clients
-from ..succession import HostReport, Record, Standing, has_deposed, is_of_master
+from ..succession import HostReport, Record, Standing, has_deposed, has_outrun, is_of_master
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
 from ..vrrp.planned import STANDBY
@@ -71,6 +72,8 @@ class PrimaryRole:
         self._records: Mapping[str, Record] = {}
         self._masters_records: dict[str, Mapping[str, Record]] = {}
         """Those of the services with one_primary: the checker's, and the last ones of each linked master."""
+        self._alone_since: Mapping[str, Record] = {}
+        """The checker's first ones after the reports of all linked hosts have ceased."""
         self._has_unaware_master = False
         self._trusted: set[str] = set()
         """The instances for which an operator has asked for a takeover."""
@@ -96,10 +99,20 @@ class PrimaryRole:
         self.on_records(self._records)
 
     def on_records(self, records: Mapping[str, Record]) -> None:
-        """Take the checker's elections. A master that was cut off before one of them must not win VRRP's."""
+        """Take the checker's elections. A master that was cut off before one of them must not win VRRP's.
+
+        Nor must one that may have elected the other half of a pair, while the writes go on here.
+        """
         before, self._records = self._has_unaware_master, records
-        self._has_unaware_master = any(
-            has_deposed(records[service], record)
+        heard_at = max((at for _reports, at in self._told.values()), default=math.inf)
+        is_alone = self._loop.now() > heard_at + REPORT_LIFETIME and self.is_linked()
+        self._alone_since = (self._alone_since or records) if is_alone else {}
+        has_new_writes = any(
+            record.is_of_pair and has_more(record.position, self._alone_since.get(service, record).position)
+            for service, record in records.items()
+        )
+        self._has_unaware_master = has_new_writes or any(
+            has_deposed(records[service], record) or has_outrun(records[service], record)
             for told in self._masters_records.values()
             for service, record in told.items()
             if service in records
