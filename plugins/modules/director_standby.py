@@ -34,7 +34,8 @@ options:
       - V(ready) changes nothing. It waits until the agent runs, and has the results of its checks and the connections
         of the master.
       - V(serving) ends the standby, and waits until the failback is done, if there is one.
-      - V(master) runs C(lvs-agent takeover), and fails unless the director becomes master.
+      - V(master) runs C(lvs-agent takeover), and fails unless the director becomes master. It refuses a director in
+        FAULT, also in check mode.
       - V(elected) ends a standby or a takeover, and does not wait for the election.
     type: str
     choices: [standby, idle, finished, ready, serving, master, elected]
@@ -219,7 +220,7 @@ def reach_state(module: AnsibleModule, status: Status | None, *, is_changed: boo
         stand_by(module, was_standing_by=bool(status and readiness.is_standing_by(status)))
     elif state == "master":
         words = [] if duration is None else ["--for", str(duration)]
-        if error := refuse_takeover(module.params["routers"]) or make_request(module, "takeover", *words):
+        if error := make_request(module, "takeover", *words):
             module.fail_json(msg=f"the director cannot take over: {error}")
     elif state == "elected":
         if error := make_request(module, "standby", "--end"):
@@ -255,6 +256,8 @@ def main() -> None:
     state, status = module.params["state"], read_status()
     if status is None and state not in ("idle", "finished", "ready"):
         module.fail_json(msg="lvs-agent does not respond on this host; see journalctl -u lvs-agent")
+    if state == "master" and (refusal := refuse_takeover(module.params["routers"])):
+        module.fail_json(msg=f"the director cannot take over: {refusal}")
     changed = bool(status and would_change(module, status))
     before = {"mastered": readiness.list_mastered(status), "had_clients": bool(readiness.list_known_duties(status))}
     if not module.check_mode:

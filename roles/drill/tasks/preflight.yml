@@ -131,6 +131,13 @@
 - name: Select the hosts for the fault
   ansible.builtin.import_tasks: select.yml
 
+- name: Check that the takeover would not send the clients to a database without their writes
+  lvs.cluster.director_standby:
+    state: master
+  check_mode: true
+  changed_when: false
+  when: drill_scenario == 'takeover' and inventory_hostname in drill_targets
+
 - name: Lock the hosts against other drills
   block:
     - name: Lock each host
