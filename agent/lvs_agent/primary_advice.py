@@ -59,8 +59,8 @@ def report_vacancy(subject: str, claimant: Party, standing: Standing, record: Re
 
 
 def report_untold(subject: str, server: Party) -> Finding:
-    """Report a server that accepts writes beside the primary, and on which the check's account lacks its grant."""
-    cause = f"{subject}: {server.name} {Standing.UNTOLD.value}, so writes will not move there by themselves"
+    """Report a server on which the check's account lacks its grant, before a failover needs it."""
+    cause = f"{subject}: {server.name} {Standing.UNTOLD.value}, so the clients may not follow a failover"
     grant = server.lineage.grant if server.lineage is not None else ""
     remedy = (
         f"run `GRANT {grant} ON *.* TO` the check's account. If the servers replicate from each other, you may write"

@@ -13,7 +13,7 @@ import enum
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from .position import Position, has_more
+from .position import TRANSACTIONS, Position, has_more
 
 PROMOTION_TIME = 30.0
 """Seconds for which a promoted server awaits the end of a primary that goes on passing, unless its position shows
@@ -134,6 +134,14 @@ class Witness(NamedTuple):
     was_away: bool = False
     """It has had no clients for primary_timeout, in which another server may have been promoted."""
     is_read_only: bool = False
+    has_stayed: bool = False
+    """It was the primary at its previous check too, so nobody has stopped it and replaced its files."""
+
+    @property
+    def has_kept_data(self) -> bool:
+        """Whether a lower position only means that RESET MASTER has begun the count again. Redis restarts unseen."""
+        position = None if self.lineage is None else self.lineage.position
+        return self.has_stayed and position is not None and position.unit == TRANSACTIONS
 
 
 class HostReport(NamedTuple):
@@ -180,7 +188,7 @@ def judge(record: Record, name: str, witnesses: Mapping[str, Witness]) -> Standi
     is_stale = name in record.stale
     is_primary = name == record.primary and not is_stale
     is_replica = bool(lineage.sources)
-    is_behind = _is_behind(record, name, witnesses)
+    is_behind = _is_behind(record, name, witnesses) and not (is_primary and own.has_kept_data)
     has_stalled = lineage.is_stopped or (is_stale and lineage.is_connecting)
     is_descendant = _descends(record, lineage) and not _is_rejected(record, name, lineage)
     is_unrelated = known.timeline > 0 and lineage.timeline > 0 and lineage.system != known.system
@@ -318,7 +326,7 @@ def renew(record: Record, primary: str, witnesses: Mapping[str, Witness]) -> Rec
             rejected=frozenset([known.name] if known is not None and known.descends_from(lineage) else []),
             settled=None if lineage is None else lineage.position,
             copies=copies,
-            missing=0 if lineage is None else _count_loss(record, lineage),
+            missing=0 if lineage is None or own.has_kept_data else _count_loss(record, lineage),
         )
     if lineage is None:
         return record

@@ -10,6 +10,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState
+from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
+from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
+from unit.health.clusters import Cluster
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
@@ -71,7 +74,7 @@ def overrule(databases, number):
 def test_a_former_primary_gets_no_write_however_long_its_successor_is_away(is_floating, database):
     first, replica, promoted, returned = FAILOVERS[database]
     with start(is_floating=is_floating, keyword="no_row_is_standby", db1=first, db2=replica) as databases:
-        assert databases.list_problems() == set()
+        assert databases.list_problems() == ({"role-unchecked"} if first == ungranted(1) else set())
         databases.responses = {1: UNREACHABLE, 2: promoted}
         assert databases.measure_until(2) < FAILOVER_TIME
         for response in (STARTING, returned):
@@ -158,13 +161,28 @@ def test_a_restart_of_the_primary_sends_no_write_elsewhere(is_floating, impostor
     primary, first, later = IMPOSTORS[impostor]
     with start(is_floating=is_floating, db1=primary, db2=first) as databases:
         assert databases.watch(10) == {1}
-        assert databases.list_problems() == ({"role-unchecked"} if first == ungranted(2) else set())
+        assert databases.list_problems() == ({"role-unchecked"} if primary == ungranted(1) else set())
         databases.responses[2] = UNREACHABLE
         databases.site.run(3)
         databases.responses = {1: UNREACHABLE, 2: later}
         assert 2 not in databases.watch(2 * TIMEOUT)
         databases.responses[1] = primary
         assert databases.measure_until(1) < FAILOVER_TIME
+
+
+@pytest.mark.parametrize("replica", [STANDBY, PRIMARY], ids=["read-only", "writable"])
+def test_the_verdict_of_a_play_names_a_missing_grant_before_a_failover_needs_it(is_floating, replica):
+    with start(is_floating=is_floating, db1=mysql(1), db2=ungranted(2, replica)) as databases:
+        cluster = Cluster()
+        for name, director in zip(("d1", "d2"), databases.site.directors, strict=True):
+            cluster.director(name)["findings"] = engine_state.list_problems(director.read_status())
+        verdict = judge_cluster(cluster.survey(), after_change=True)
+        assert verdict.serves
+        assert {problem.code for problem in verdict.problems} == {"role-unchecked"}
+        assert "GRANT SLAVE MONITOR ON *.* TO" in verdict.problems[0].render()
+        databases.responses[2] = mysql(2, 1, base=STANDBY)
+        databases.site.run(3)
+        assert databases.list_problems() == set()
 
 
 @pytest.mark.parametrize("event", [linked_site.restart, lambda director: director.reload()], ids=["restart", "reload"])
@@ -304,13 +322,6 @@ def test_an_ordinary_command_sends_no_write_to_a_server_that_may_be_a_replica(is
             assert one.request("drain", server=R1, floor=0)["ok"]
             databases.responses[1] = UNREACHABLE
             assert 2 not in databases.watch(2 * TIMEOUT)
-
-
-def test_the_missing_grant_is_named(is_floating):
-    with start(is_floating=is_floating, db1=ungranted(1), db2=ungranted(2)) as databases:
-        databases.site.run(5)
-        (problem,) = databases.site.directors[1].read_status()["problems"]
-        assert "GRANT SLAVE MONITOR ON" in problem["remedy"]
 
 
 def test_a_descendant_does_not_undo_an_operator_s_choice(is_floating):

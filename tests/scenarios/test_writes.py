@@ -41,7 +41,8 @@ def read_problems(world):
 
 
 def overrule(world, number):
-    world.promoted[world.databases[number - 1]] = -10
+    world.chosen = world.databases[number - 1]
+    world.promoted[world.chosen] = -10
     assert world.directors.overrule(number - 1)
     world.run(5)
     return play(world)
@@ -137,6 +138,19 @@ def test_a_redis_that_only_forgets_its_name_keeps_its_clients(is_floating, has_r
         world.run(5)
         assert play(world) == 1
         assert "writes-missing" not in read_problems(world)
+
+
+@both_ways
+@pytest.mark.parametrize("kind", ["MySQL", "MySQL pair"])
+def test_a_mysql_that_only_begins_its_gtids_again_keeps_its_clients(kind, is_floating):
+    with begin(kind, is_floating) as world:
+        primary, other = world.writer, 3 - world.writer.number
+        play(world, ("break", other, 10))
+        primary.name, primary.executed = "new", {}  # RESET MASTER, with which many begin to repair a replica
+        primary.receive = lambda: None
+        assert play(world, ("break", other, 5)) == primary.number
+        assert read_problems(world).keys() <= {"replica-behind"}
+        assert play(world, ("restart", primary.number, 8)) == primary.number
 
 
 @both_ways

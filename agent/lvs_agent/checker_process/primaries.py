@@ -187,8 +187,9 @@ class Primaries:
             if unasked := [server for server, history in histories.items() if history.role is Role.NOT_ASKED]:
                 text = f"{name}: the check cannot ask {', '.join(unasked)} for the role, so a failover may go unnoticed"
                 yield make_finding("role-unchecked", name, text)
-            elif election.primary:
-                yield from (primary_advice.report_untold(name, _name(election, server)) for server in untold)
+            elif len(histories) > 1 and not self._services()[name].block.same_data:
+                ungranted = (server for server, one in histories.items() if one.lineage and one.lineage.hides_sources)
+                yield from (primary_advice.report_untold(name, _name(election, server)) for server in ungranted)
             for server, history in histories.items():
                 if election.primary not in ("", server) and now > history.kept_up_at + LAG_TIME:
                     yield primary_advice.report_lag(name, _name(election, server), record)

@@ -169,7 +169,10 @@ def elect(
         record = Record(term=record.term, stale=record.stale)
     witnesses = {
         name: _make_witness(
-            one, histories[name], was_away=name != present and histories[name].since > before.passed_at + timeout
+            one,
+            histories[name],
+            was_away=name != present and histories[name].since > before.passed_at + timeout,
+            has_stayed=before.standings.get(name) is Standing.PRIMARY and before.histories[name].lineage is not None,
         )
         for name, one in sightings.items()
     }
@@ -224,7 +227,7 @@ def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: flo
     return [election.primary] if is_expected else []
 
 
-def _make_witness(sighting: Sighting, history: History, *, was_away: bool) -> Witness:
+def _make_witness(sighting: Sighting, history: History, *, was_away: bool, has_stayed: bool) -> Witness:
     """A drained server neither supersedes another one nor holds it back."""
     role = sighting.role if sighting.weight else Role.SILENT
     return Witness(
@@ -235,6 +238,7 @@ def _make_witness(sighting: Sighting, history: History, *, was_away: bool) -> Wi
         is_unasked=role is Role.NOT_ASKED,
         was_away=was_away,
         is_read_only=sighting.is_read_only,
+        has_stayed=has_stayed,
     )
 
 

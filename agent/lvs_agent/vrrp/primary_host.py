@@ -123,6 +123,8 @@ def follow(before: Host, view: View, now: float) -> Host:
     was_away = since > served_at + role.timeout
     is_unasked = role.role is Role.NOT_ASKED
     witness = Witness(claims, role.lineage, role.is_equal, is_promoted, is_unasked, was_away, role.is_read_only)
+    had_told = before.witness is not None and before.witness.lineage is not None
+    witness = witness._replace(has_stayed=had_told and before.standing is Standing.PRIMARY)
 
     record = _learn_of_successor(before.record, view)
     standing = _judge(record, witness, view) if claims else None

@@ -210,11 +210,11 @@ class PrimaryRole:
         refusal, has_master = self._find_refusal(name), _hears_master(router, now)
         lineage = None if host.witness is None else host.witness.lineage
         own = primary_advice.Party("this host", lineage, "run `lvs-agent takeover` here")
+        if lineage is not None and lineage.hides_sources and not (host.witness and host.witness.is_equal):
+            yield primary_advice.report_untold(name, own)
         if refusal is not None and not has_master:
             yield primary_advice.report_vacancy(name, own, refusal, record)
-        elif refusal is Standing.UNTOLD:
-            yield primary_advice.report_untold(name, own)
-        elif host.is_rival:
+        elif host.is_rival and refusal is not Standing.UNTOLD:
             master = primary_advice.Party(text(router.heard_source), record.lineage if record.primary != HERE else None)
             yield primary_advice.report_rival(name, own, master)
         elif has_master and host.has_lagged:

@@ -100,7 +100,9 @@ class Site:
         self._await_writes()
         self._count_missing()
         assert self.faults == []
-        if not group.lacks_grant:
+        if group.lacks_grant:
+            self._await_problem("does not let the check ask")
+        else:
             becomes(lambda: [problem for route in JUDGED for problem in self.agents[route].list_problems()], [], 15)
 
     def _add_host(self, name: str, address: str) -> Host:

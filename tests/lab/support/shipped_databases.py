@@ -239,6 +239,7 @@ class Mysql(Group):
         f"create user lvs identified by '{PASSWORD}'; create user app identified by 'app'; create database shop;"
         " create table shop.writes (id serial primary key); grant insert on shop.* to app;"
         " create user copy identified by 'copy'; grant replication slave on *.* to copy;"
+        " grant replication client on *.* to lvs;"
     )
 
     @property
@@ -267,7 +268,8 @@ class Mysql(Group):
         for host in self.hosts:
             self.start(host)
         origin = f"source_host = '{self.addresses[source]}', source_user = 'copy', source_password = 'copy'"
-        follow = f"change replication source to {origin}, source_ssl = 1, source_auto_position = 1; start replica"
+        options = "source_ssl = 1, source_auto_position = 1, source_connect_retry = 1, source_retry_count = 86400"
+        follow = f"change replication source to {origin}, {options}; start replica"
         assert self.administer(replica, follow) == ""
 
     def list_options(self, host):
@@ -295,7 +297,7 @@ class Mysql(Group):
     def fail(self, host):
         (replica,) = (other for other in self.hosts if other is not host)
         assert self.administer(host, "set global super_read_only = on") == ""
-        assert self.administer(replica, "stop replica; set global read_only = off") == ""
+        assert self.administer(replica, "stop replica; reset replica all; set global read_only = off") == ""
 
 
 class Mysql9(Mysql):

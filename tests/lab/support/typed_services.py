@@ -62,6 +62,7 @@ class Mariadb:
         self.root = MysqlSession(host)
         self.root.open("127.0.0.1", "root")
         self.root.ask("GRANT ALL ON shop.* TO 'open'@'%'")
+        self.root.ask("GRANT SLAVE MONITOR ON *.* TO 'check'@'%'")
 
     def promote(self) -> None:
         self.root.ask("SET GLOBAL read_only = OFF")

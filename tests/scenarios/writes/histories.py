@@ -14,7 +14,7 @@ from ..test_one_primary import UNREACHABLE
 from .databases import KINDS, REFUSED, RESYNC_TIME, Redis
 from .directors import STEP, Agents, FloatingIp, Service
 
-LAST_MOMENT = 4.5
+LAST_MOMENT = 3.5
 """Seconds of the primary's last rows that another server may lack: the agent's moment, and the time between checks."""
 OUTLIVED_ROWS = 6
 """A promotion is no word of an operator any more if the primary has acknowledged so many rows beside it."""
@@ -68,6 +68,8 @@ class World:
         """The time of each row that must not be lost."""
         self.promoted = {}
         """By server: how many rows another has acknowledged since an operator's word for it."""
+        self.chosen = None
+        """The server of the last `elect` or `takeover`."""
         self._down_at, self._isolated_at = {}, {}
 
     def has_path(self, one, other):
@@ -124,7 +126,7 @@ class World:
 
     def excuse(self, row, database):
         """Return why a server may get writes without this row, or ''."""
-        if database in self.promoted:
+        if database in self.promoted and not self._must_stay(row, database):
             return "an operator has promoted it"
         if self.acknowledged[row] >= self.written_at - LAST_MOMENT:
             return "replication is asynchronous"
@@ -133,6 +135,16 @@ class World:
             was_alone = self.now <= self._isolated_at.get(database, 0) + RESYNC_TIME
             keepers = [one for one in keepers if self._is_present(one) and not was_alone]
         return "" if any(row in one.rows for one in keepers) else "no server has it"
+
+    def _must_stay(self, row, database):
+        """Return whether the primary works and has the row, so that only a command may take its clients away.
+
+        That a server which was promoted while it was cut off takes them too is a limit in docs/databases.md.
+        """
+        writer = self.writer
+        works = self.is_served and writer.is_writable and self._is_present(writer) and row in writer.rows
+        was_cut_off = self.now <= self._isolated_at.get(database, 0) + 2 * CHECK_TIME
+        return works and not was_cut_off and database is not self.chosen
 
     def apply(self, verb, index):
         """An event that makes no sense in the present state does nothing."""
@@ -216,7 +228,7 @@ class World:
         best = max(self.databases, key=lambda one: len(self.acknowledged.keys() & one.rows))
         if best.source:
             best.promote()
-        self.promoted[best] = 0
+        self.promoted[best], self.chosen = 0, best
         self.run(4)
         assert self.is_served or self.directors.overrule(best.number - 1), f"{best} cannot be chosen"
         self.run(4)
