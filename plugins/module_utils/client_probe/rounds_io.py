@@ -127,13 +127,22 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
-            if "status" in measurements[index]:
-                measurement["earlier_status"] = measurements[index]["status"]
-            measurements[index] = measurement
+            before, measurements[index] = measurements[index], measurement
             is_checked = targets[index]["request"].get("is_checked", True)
             if _has_failed(measurement) and patience.allows_retry(measurement, rounds, elapsed, is_checked=is_checked):
                 failed.append(index)
+            _add_earlier_round(targets[index], measurement, before)
     return _test_silent_paths(targets, measurements, open_transport)
+
+
+def _add_earlier_round(target: Target, retry: Measurement, before: Measurement) -> None:
+    """Add to a retry what it must not hide: an earlier error, or the requests that used up a strict rate limit."""
+    if "status" in before:
+        retry["earlier_status"] = before["status"]
+    may_be_limited = target["request"].get("is_guess") and read_symptom(retry).asks_to_wait
+    if may_be_limited and not retry["served"]:
+        retry["served"] = before["served"]
+        retry["sent"] += before["served"]
 
 
 def _test_silent_paths(

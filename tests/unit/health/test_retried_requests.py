@@ -84,6 +84,12 @@ def test_an_error_is_passed_on_although_its_retry_is_served(monkeypatch, status)
     assert (result.outcome, result.symptom.status) == ("served", status)
 
 
+def test_a_limit_that_rejects_all_retries_does_not_hide_the_request_that_it_let_through(monkeypatch):
+    statuses = itertools.chain([200], itertools.repeat(503))
+    measurement = measure(monkeypatch, Server(lambda _path: next(statuses)), "", count=2)
+    assert (measurement["status"], measurement["served"]) == (503, 1)
+
+
 def test_a_limit_that_a_check_has_just_used_up_lets_a_repeated_request_pass(monkeypatch):
     server = Server(lambda _path: 503 if server.now % 1 < 0.05 else 200)
     assert measure(monkeypatch, server, "")["served"]
