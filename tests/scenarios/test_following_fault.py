@@ -182,3 +182,12 @@ def test_a_shared_fault_of_proxies_that_are_bound_to_the_vip_moves_it_once(monke
         site.change(ERRORS, master, backup)
         site.run(100)
         assert site.list_masters() == [backup.name]
+
+
+def test_a_preferred_host_that_has_failed_at_the_vip_does_not_take_it_back_at_once(monkeypatch):
+    """Only the master can test its proxy, so the host would otherwise count as healthy as soon as the VIP has left."""
+    bind_to_vip(monkeypatch)
+    with start(preempt=True) as (site, master, backup):
+        site.change(ERRORS, master)
+        site.run(100)
+        assert site.list_masters() == [backup.name, master.name] * 3  # after pauses of 10, 20 and 40 s
