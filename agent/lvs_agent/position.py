@@ -22,11 +22,18 @@ class Position(NamedTuple):
     unit: str
     text: str
     """As the database prints it."""
+    commits: int | None = None
+    """PostgreSQL: its next transaction ID. Its log also grows without a write, as by each checkpoint."""
 
     @property
     def total(self) -> int:
         """By this, one of two servers has more, also if each has writes that the other lacks."""
         return sum(count for _stream, count in self.counters)
+
+    @property
+    def writes(self) -> int:
+        """A number that each write raises."""
+        return self.total if self.commits is None else self.commits
 
     def count_missing(self, *held: Position | None) -> int:
         """Return how much of this position none of these has."""
@@ -47,3 +54,10 @@ def _take_highest(counters: Iterable[tuple[str, int]]) -> dict[str, int]:
 def has_more(position: Position | None, other: Position | None) -> bool:
     """Return whether both are known, and the first goes further."""
     return position is not None and other is not None and position.total > other.total
+
+
+def has_more_writes(position: Position | None, other: Position | None) -> bool:
+    """Return whether both are known and count alike, and the first has had more writes."""
+    if position is None or other is None or (position.commits is None) is not (other.commits is None):
+        return False
+    return position.writes > other.writes

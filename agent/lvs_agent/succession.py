@@ -5,15 +5,17 @@
 A replica without read_only passes, and so do a restored backup and a former primary that returns as it was. So the
 `Record` of the election remembers how far the primary's data went, and `judge` compares each claimant with that. If a
 database tells no position, only its descent counts, and for any other check only the record.
+
+Long because the table and all comparisons of records are read together.
 """
 
 from __future__ import annotations
 
 import enum
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
-from .position import TRANSACTIONS, Position, has_more
+from .position import TRANSACTIONS, Position, has_more, has_more_writes
 
 PROMOTION_TIME = 30.0
 """Seconds for which a promoted server awaits the end of a primary that goes on passing, unless its position shows
@@ -52,6 +54,8 @@ class Lineage(NamedTuple):
     """With hides_sources: the privilege that the account lacks."""
     is_durable: bool = False
     """Redis: it has keys and an append-only file, so a restart has cost it its position, but not its data."""
+    is_unlogged: bool = False
+    """Its own writes may not advance its position: MySQL has no binary log, or Redis no replication backlog."""
 
     def descends_from(self, other: Lineage | None) -> bool:
         """Return whether this server was promoted from a copy of the other one, however old."""
@@ -95,6 +99,10 @@ class Record(NamedTuple):
     """How many other servers have told a position."""
     missing: int = 0
     """How much of its predecessor's data the primary lacked at its election."""
+    is_unused: bool = False
+    """The primary has replaced another one, and has committed nothing since. No write is lost if that is undone."""
+    misses_server: bool = False
+    """In a service: one does not respond to this director, and so may be promoted unseen."""
 
     @property
     def position(self) -> Position | None:
@@ -327,13 +335,30 @@ def renew(record: Record, primary: str, witnesses: Mapping[str, Witness]) -> Rec
             settled=None if lineage is None else lineage.position,
             copies=copies,
             missing=0 if lineage is None or own.has_kept_data else _count_loss(record, lineage),
+            is_unused=is_deposed and _count_writes(lineage) is not None,
         )
+    record = note_use(record, lineage)
     if lineage is None:
         return record
     if lineage.sources and not _has_partner(lineage, witnesses):  # the record keeps what it knows of the other half
         lineage = (known or Lineage(lineage.name, lineage.sources))._replace(position=lineage.position)
     is_renamed = known is not None and known.parent is not None and known.name != lineage.name
     return record._replace(lineage=lineage, former=known if is_renamed else record.former, copies=copies)
+
+
+def note_use(record: Record, lineage: Lineage | None) -> Record:
+    """Return the record, which stays unused only if this lineage of its primary shows that nothing was written."""
+    return record._replace(is_unused=record.is_unused and _count_writes(lineage) == _count_writes(record.lineage))
+
+
+def _count_writes(lineage: Lineage | None) -> tuple[str, int] | None:
+    """Return what changes with each write of a server's own clients, if there is such a thing.
+
+    Redis may stop counting when it forgets its name.
+    """
+    if lineage is None or lineage.position is None or lineage.sources or lineage.is_unlogged:
+        return None
+    return lineage.name, lineage.position.writes
 
 
 def _count_loss(record: Record, lineage: Lineage) -> int:
@@ -378,8 +403,27 @@ def has_deposed(record: Record, other: Record) -> bool:
 
 
 def has_outrun(record: Record, other: Record) -> bool:
-    """Return whether the writes of a pair have gone to this record's half while another record has the other half."""
-    return record.is_of_pair and other.primary != record.primary and record.is_lacked_by(other.lineage)
+    """Return whether the writes have gone to this record's primary while another record has another one."""
+    has_kept_writes = record.is_lacked_by(other.lineage) if record.is_of_pair else voids(record, other)
+    return other.primary != record.primary and has_kept_writes
+
+
+def voids(record: Record, later: Record) -> bool:
+    """Return whether a later election has got no writes, while this record's primary has some that the other lacks.
+
+    That happens if a server is promoted where no client reaches it. It counts only for a director that is still master.
+    """
+    return later.is_unused and later.term > record.term and has_more_writes(record.position, later.position)
+
+
+def has_written_since(record: Record, position: Position | None) -> bool:
+    """Return whether the primary has taken writes since it had this position."""
+    return not record.is_unused and has_more_writes(record.position, position)
+
+
+def may_be_split(record: Record, are_heard: Collection[bool]) -> bool:
+    """Return whether a director that is cut off may elect another server. are_heard: for each other director."""
+    return not all(are_heard) and (record.misses_server or not any(are_heard))
 
 
 def is_of_master(record: Record, before: Record | None, *, is_master: bool) -> bool:

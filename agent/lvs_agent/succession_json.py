@@ -37,6 +37,8 @@ def load_record(document: Any) -> Record:
         _load_position(document.get("settled")),
         int(document.get("copies", 0)),
         int(document.get("missing", 0)),
+        bool(document.get("is_unused")),
+        bool(document.get("misses_server")),
     )
 
 
@@ -80,6 +82,7 @@ def _load_lineage(document: Any) -> Lineage | None:
         bool(document.get("is_connecting")),
         str(document.get("grant", "")),
         bool(document.get("is_durable")),
+        bool(document.get("is_unlogged")),
     )
 
 
@@ -91,4 +94,5 @@ def _load_position(document: Any) -> Position | None:
     if document is None:
         return None
     counters = ((str(stream), int(count)) for stream, count in dict(document["counters"]).items())
-    return make_position(counters, str(document["unit"]), str(document["text"]))
+    position, commits = make_position(counters, str(document["unit"]), str(document["text"])), document.get("commits")
+    return position._replace(commits=None if commits is None else int(commits))

@@ -2,7 +2,8 @@ bugfixes:
   - one_primary - The checks of PostgreSQL, MySQL, MariaDB and Redis read how far each server's data goes. A restored backup, a promoted standby
     whose replication had stopped, a primary that returns empty, and half of a pair that did not keep up get no writes any more.
     This holds once all directors are upgraded.
-  - one_primary - When a partition heals, the director that knows the new primary keeps the VIP.
+  - one_primary - When a partition heals, the director that knows the new primary keeps the VIP. But if a standby was promoted where it got no
+    writes, while the former primary went on taking them, the clients stay with the former primary.
   - one_primary - A Redis replica that has restarted is followed when Sentinel promotes it, and so is a PostgreSQL standby that reuses a rejected timeline.
   - one_primary - ``two-primaries`` and ``primary-unknown`` show both positions, and never advise overwriting a server.
 minor_changes:

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`one_primary`: the writes go only to a server that has the data of the last primary, by what the databases say."""
+"""`one_primary`: the writes go only to a server that has the data of the last primary, by what the databases say.
+
+Long because each way in which a server can be stale has its test here.
+"""
 
 import dataclasses
 import json

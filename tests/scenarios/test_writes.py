@@ -191,6 +191,61 @@ def test_after_a_partition_the_later_election_wins_before_any_write(kind, is_flo
 
 
 @both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+@pytest.mark.parametrize("cut_off", [1, 2], ids=["the preferred director", "the other director"])
+def test_a_standby_that_is_promoted_where_no_client_reaches_it_does_not_take_the_clients(kind, is_floating, cut_off):
+    with begin(kind, is_floating) as world:
+        other = 3 - cut_off
+        if cut_off == 1:
+            assert play(world, ("crash", 1, 2), ("promote", 2, 4), ("rejoin", 1, 10)) == 2
+        assert play(world, ("partition", cut_off, 5), ("promote", cut_off, 12), ("heal", cut_off, 15)) == other
+        advice = read_problems(world)["two-primaries"]
+        assert "has more" in advice
+        assert "keep the data of both" in advice
+        assert play(world, ("restart", other, 8), ("power cut", 1, 15)) == other
+        assert overrule(world, cut_off) == cut_off
+
+
+@both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+@pytest.mark.parametrize("is_written", [False, True], ids=["neither gets writes", "both get writes"])
+def test_the_later_election_wins_unless_only_the_former_primary_had_writes(kind, is_floating, is_written):
+    with begin(kind, is_floating) as world:
+        former, promoted = world.databases
+        world.apply("partition", 0)
+        world.apply("promote", 1)
+        for second in range(1, 20):
+            world.run(1, is_writing=is_written)
+            if is_written:
+                former.write(-second)  # by a client on its own side
+            elif kind == "PostgreSQL":
+                former.write(None)  # a checkpoint
+        length = len(former.log)
+        assert play(world, ("heal", 1, 10)) == promoted.number
+        assert len(former.log) == length
+
+
+@both_ways
+def test_a_mysql_without_a_binary_log_is_not_taken_for_unused(is_floating):
+    with begin("MySQL", is_floating) as world:
+        former, promoted = world.databases
+        play(world, ("partition", 1, 0), ("promote", 2, 0))
+        outcome = pass_check(promoted.tell().lineage._replace(is_unlogged=True))
+        promoted.tell = lambda: outcome
+        for second in range(1, 20):
+            world.run(1)
+            former.write(-second)
+        assert play(world, ("heal", 1, 10)) == 2
+
+
+@both_ways
+@pytest.mark.parametrize("kind", WITH_PROMOTION)
+def test_a_primary_that_still_hears_a_third_host_keeps_its_clients_too(kind, is_floating):
+    with histories.begin(History(kind, is_floating, count=3, events=())) as world:
+        assert play(world, ("partition", 3, 5), ("promote", 3, 12), ("heal", 3, 15)) == 1
+
+
+@both_ways
 @pytest.mark.parametrize("cut_off", [1, 2], ids=["the preferred director", "the other director"])
 def test_a_director_that_is_cut_off_with_the_idle_half_of_a_pair_does_not_bring_the_writes_there(is_floating, cut_off):
     with begin("MySQL pair", is_floating) as world:

@@ -30,8 +30,10 @@ from ..succession import (
     is_lagging,
     judge,
     mark_stale,
+    note_use,
     renew,
     settle,
+    voids,
 )
 
 RIVALRY_TIME = 3.0
@@ -140,7 +142,8 @@ def choose_opinion(own: Opinion, others: list[Opinion]) -> Opinion | None:
 def _is_refuted(opinion: Opinion, by: Opinion) -> bool:
     """An operator may elect a half that lags. That is heard at once, unlike an election in a partition."""
     is_old = opinion.tenure is not None and opinion.tenure > RIVALRY_TIME
-    return has_deposed(by.record, opinion.record) or (is_old and by.is_master and has_outrun(by.record, opinion.record))
+    is_deposed = has_deposed(by.record, opinion.record) and not (opinion.is_master and voids(opinion.record, by.record))
+    return is_deposed or (is_old and by.is_master and has_outrun(by.record, opinion.record))
 
 
 def _rank_opinion(opinion: Opinion) -> tuple[bool, int, float]:
@@ -192,6 +195,8 @@ def elect(
     since = before.since if primary == before.primary else now
     if primary and now > since + MISSING_TIME:
         record = record._replace(missing=0)
+    is_any_silent = any(one.role is Role.SILENT for one in sightings.values())
+    record = record._replace(misses_server=is_any_silent and record.position is not None)
     election = election._replace(primary=primary, since=since, record=record, marks=marks)
     rivals = _list_rivals(election, sightings)
     return election._replace(
@@ -203,7 +208,7 @@ def elect(
 
 def _overrule(record: Record, chosen: str, witnesses: Mapping[str, Witness]) -> Record:
     """Return the record by an operator's choice, which no other present claimant may undo."""
-    record = renew(record, chosen, witnesses)
+    record = renew(record, chosen, witnesses)._replace(is_unused=False)
     for name, one in witnesses.items():
         if name != chosen and one.claims and one.lineage is not None and one.lineage.descends_from(record.lineage):
             record = mark_stale(record, name, one.lineage)
@@ -289,7 +294,7 @@ def _merge_records(own: Record, told: Record) -> Record:
     is_outdated = own.position is None or told.term > own.term or has_more(told.position, own.position)
     if own.lineage is None or (told.position is not None and is_outdated):
         return told
-    return told._replace(lineage=own.lineage, settled=own.settled)
+    return note_use(told, own.lineage)._replace(lineage=own.lineage, settled=own.settled)
 
 
 def _list_rivals(election: Election, sightings: Mapping[str, Sighting]) -> frozenset[str]:

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from typing import NamedTuple
+from types import MappingProxyType
+from typing import TYPE_CHECKING, NamedTuple
 
-from ..position import Position, has_more
 from ..server_role import Role, TrackedRole
 from ..succession import (
     LAG_TIME,
@@ -24,12 +24,18 @@ from ..succession import (
     Standing,
     Witness,
     has_caught_up,
+    has_written_since,
     is_lagging,
     judge,
     mark_stale,
     renew,
     settle,
+    voids,
 )
+from .reasons import Reason
+
+if TYPE_CHECKING:
+    from ..position import Position
 
 HERE, ELSEWHERE = "here", "elsewhere"
 RIVALRY_TIME = 5.0
@@ -66,18 +72,19 @@ class Host(NamedTuple):
     """When this process first confirmed the present term as master."""
     predecessor: str = ""
     """The linked host that last called itself the primary, until it has learnt of a later election."""
+    missed_at: Mapping[str, float] = MappingProxyType({})
+    """For each linked host that has reported to this process: when its report was last missing."""
     alone_since: Position | None = None
-    """The primary's position when the reports of the other hosts ceased."""
+    """The primary's position when the reports of another host ceased."""
 
     @property
-    def is_ahead_unheard(self) -> bool:
-        """Whether a host that is cut off may be master too, without knowing that this one has the later data.
-
-        Both halves of a pair are elected in a partition, but only one gets writes.
-        """
-        if self.record.is_of_pair:
-            return self.record.primary == HERE and has_more(self.record.position, self.alone_since)
-        return self.record.primary == HERE and bool(self.predecessor)
+    def precedence(self) -> Reason | None:
+        """Why this host, as master, should win against one that is cut off and may be master too."""
+        if self.record.primary != HERE:
+            return None
+        has_deposed = bool(self.predecessor) and not self.record.is_of_pair
+        has_written = has_written_since(self.record, self.alone_since)
+        return choose_precedence(self.record, has_deposed=has_deposed, has_written=has_written)
 
     @property
     def report(self) -> HostReport:
@@ -96,6 +103,21 @@ class View(NamedTuple):
     master_heard_at: float
     reports: Mapping[str, HostReport]
     is_linked: bool
+
+
+def choose_precedence(record: Record, *, has_deposed: bool, has_written: bool) -> Reason | None:
+    """Return the reason that ranks a master when a partition heals. VRRP decides then, before any report arrives.
+
+    has_deposed: the other master has not heard of this election. has_written: since a director was last heard.
+    Both halves of a pair are elected in a partition, but only one gets writes.
+    """
+    table = (
+        (has_deposed and not record.is_unused, Reason.LATER_ELECTION),
+        (has_written and record.is_of_pair, Reason.LATER_ELECTION),
+        (has_written, Reason.UNHEARD_WRITES),
+        (has_deposed, Reason.UNUSED_ELECTION),
+    )
+    return next((reason for applies, reason in table if applies), None)
 
 
 def begin(stored: HostReport | None, now: float, *, was_master: bool, is_first: bool) -> Host:
@@ -126,10 +148,13 @@ def follow(before: Host, view: View, now: float) -> Host:
     had_told = before.witness is not None and before.witness.lineage is not None
     witness = witness._replace(has_stayed=had_told and before.standing is Standing.PRIMARY)
 
-    record = _learn_of_successor(before.record, view)
+    missed_at = dict.fromkeys(before.missed_at, now) | {name: before.missed_at.get(name, now) for name in view.reports}
+    returned = [one.record for name, one in view.reports.items() if now < missed_at[name] + RIVALRY_TIME]
+    record = _learn_of_successor(_void_elections(before.record, view, returned), view)
     standing = _judge(record, witness, view) if claims else None
     has_lasted = view.master_heard_at >= since + RIVALRY_TIME
     kept_up_at = min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now
+    is_heard_by_all = bool(view.reports) and missed_at.keys() == view.reports.keys()
     host = before._replace(
         record=record,
         witness=witness,
@@ -141,7 +166,8 @@ def follow(before: Host, view: View, now: float) -> Host:
         kept_up_at=kept_up_at,
         has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
         predecessor=_find_predecessor(before.predecessor, record, view.reports),
-        alone_since=None if view.reports else before.alone_since or record.position,
+        missed_at=missed_at,
+        alone_since=None if is_heard_by_all else before.alone_since or record.position,
     )
     is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
     if has_caught_up(role.lineage, is_standby=is_replica) or (record.primary == HERE and is_latest):
@@ -159,8 +185,8 @@ def follow(before: Host, view: View, now: float) -> Host:
     )
 
 
-def confirm(host: Host, view: View, now: float) -> Host:
-    """Return the state of a master, which is the primary if it passes.
+def confirm(host: Host, view: View, now: float, *, is_chosen: bool = False) -> Host:
+    """Return the state of a master, which is the primary if it passes. is_chosen: by an operator's takeover.
 
     The nodes of a cluster and read-only servers need no record.
     """
@@ -170,7 +196,8 @@ def confirm(host: Host, view: View, now: float) -> Host:
     if witness.is_equal and not host.is_replica:
         return host
     record = renew(host.record, HERE, _list_witnesses(host.record, witness, view.reports))
-    record, marks = settle(record._replace(stale=frozenset()), host.marks, now)
+    record = record._replace(stale=frozenset(), is_unused=record.is_unused and not is_chosen)
+    record, marks = settle(record, host.marks, now)
     elected_at = min(host.elected_at, now) if record.term == host.record.term else now
     if now > elected_at + MISSING_TIME:
         record = record._replace(missing=0)
@@ -205,7 +232,22 @@ def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
 def _find_predecessor(before: str, record: Record, reports: Mapping[str, HostReport]) -> str:
     if record.primary != HERE:
         return next((name for name, one in reports.items() if _is_primary(one, record)), before)
+    before = next(
+        (name for name, one in reports.items() if one.record.is_unused and one.record.primary == HERE), before
+    )
     return "" if before in reports and reports[before].record.term >= record.term else before
+
+
+def _void_elections(record: Record, view: View, returned: list[Record]) -> Record:
+    """Return the record of a master whose term has passed those that it voids, so that all hosts learn of that.
+
+    returned: the records of the hosts that were cut off until now. Any other has got the VIPs from this one.
+    """
+    is_serving = record.primary == HERE and view.is_master and view.role.role is Role.CLAIMS
+    for other in returned if is_serving and not view.role.is_read_only else ():
+        if voids(record, other) and other.lineage is not None:
+            record = record._replace(term=other.term + 1, rejected=record.rejected | {other.lineage.name})
+    return record
 
 
 def _learn_of_successor(record: Record, view: View) -> Record:

@@ -42,6 +42,8 @@ class Reason(enum.Enum):
     ROLE_IN_DOUBT = "role-in-doubt"
     READ_ONLY = "read-only"
     LATER_ELECTION = "later-election"
+    UNHEARD_WRITES = "unheard-writes"
+    UNUSED_ELECTION = "unused-election"
     PREEMPT_DELAY = "preempt-delay"
 
 
@@ -97,6 +99,8 @@ class Condition(enum.Enum):
     FAILING = "something that the operator tracks has failed"
 
 
+PRECEDENCES = (Reason.LATER_ELECTION, Reason.UNHEARD_WRITES, Reason.UNUSED_ELECTION)
+"""A master has at most one of these, which raises its priority to the rule's limit. The strongest is first."""
 _PASSING = (Condition.NONE, Condition.BUSY, Condition.TAKEOVER)
 
 
@@ -191,6 +195,10 @@ RULES: Mapping[Reason, Rule] = {
         condition=Condition.DEMOTED,
     ),
     Reason.LATER_ELECTION: Rule("a former master has not heard of the new primary", MAX_LEASE),
+    Reason.UNHEARD_WRITES: Rule("the primary has taken writes since a director was last heard", MAX_LEASE - 2),
+    Reason.UNUSED_ELECTION: Rule(
+        "a former master has not heard of the new primary, which has no writes yet", MAX_LEASE - 3
+    ),
     Reason.PREEMPT_DELAY: Rule("it waits for preempt_delay, or for the master's first advert", is_planned=True),
 }
 """In their order. The lease (SERVES_MORE) comes before some faults because it is granted in view of them, by a director
@@ -221,7 +229,7 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0, fitness: 
             counted.append(reason)
             if rule.overrides:
                 break
-    own = leased if Reason.SERVES_MORE in counted else MAX_LEASE if Reason.LATER_ELECTION in counted else tracked
+    own = leased if Reason.SERVES_MORE in counted else tracked if set(PRECEDENCES).isdisjoint(counted) else MAX_LEASE
     planned, offer, declines = None, Offer.NONE, _DECLINES[fitness]
     for reason in counted:
         rule = RULES[reason]

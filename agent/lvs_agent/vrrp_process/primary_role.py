@@ -18,15 +18,23 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective i
 
 from .. import primary_advice
 from ..ipc import messages
-from ..position import has_more
 from ..problem import Finding, make_finding
 from ..server_role import Role, keeps_clients
-from ..succession import HostReport, Record, Standing, has_deposed, has_outrun, is_of_master
+from ..succession import (
+    HostReport,
+    Record,
+    Standing,
+    has_deposed,
+    has_outrun,
+    has_written_since,
+    is_of_master,
+    may_be_split,
+)
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
 from ..vrrp.planned import STANDBY
 from ..vrrp.primary_host import HERE, Host, View
-from ..vrrp.reasons import READ_ONLY_PRIORITY, Reason
+from ..vrrp.reasons import PRECEDENCES, READ_ONLY_PRIORITY, Reason
 from ..vrrp.router import State
 from .interface import text
 
@@ -73,8 +81,9 @@ class PrimaryRole:
         self._masters_records: dict[str, Mapping[str, Record]] = {}
         """Those of the services with one_primary: the checker's, and the last ones of each linked master."""
         self._alone_since: Mapping[str, Record] = {}
-        """The checker's first ones after the reports of all linked hosts have ceased."""
-        self._has_unaware_master = False
+        """The checker's first ones since the directors may be split."""
+        self._precedences: set[Reason] = set()
+        """Those that the services give this director."""
         self._trusted: set[str] = set()
         """The instances for which an operator has asked for a takeover."""
         self._is_reviewing = False
@@ -101,29 +110,32 @@ class PrimaryRole:
     def on_records(self, records: Mapping[str, Record]) -> None:
         """Take the checker's elections. A master that was cut off before one of them must not win VRRP's.
 
-        Nor must one that may have elected the other half of a pair, while the writes go on here.
+        Nor must one that may have elected a server without clients, while the writes go on here.
         """
-        before, self._records = self._has_unaware_master, records
-        heard_at = max((at for _reports, at in self._told.values()), default=math.inf)
-        is_alone = self._loop.now() > heard_at + REPORT_LIFETIME and self.is_linked()
-        self._alone_since = (self._alone_since or records) if is_alone else {}
-        has_new_writes = any(
-            record.is_of_pair and has_more(record.position, self._alone_since.get(service, record).position)
+        before, self._records = self._precedences, records
+        are_heard = [self._loop.now() <= at + REPORT_LIFETIME for _reports, at in self._told.values()]
+        self._alone_since = {
+            service: self._alone_since.get(service, record)
             for service, record in records.items()
-        )
-        self._has_unaware_master = has_new_writes or any(
-            has_deposed(records[service], record) or has_outrun(records[service], record)
-            for told in self._masters_records.values()
-            for service, record in told.items()
-            if service in records
-        )
-        if self._has_unaware_master is not before:
+            if may_be_split(record, are_heard) and self.is_linked()
+        }
+        self._precedences = set(filter(None, map(self._find_precedence, records)))
+        if self._precedences != before:
             for router in list(self._routers.values()):
                 self._apply(router)
 
+    def _find_precedence(self, service: str) -> Reason | None:
+        record = self._records[service]
+        others = [told[service] for told in self._masters_records.values() if service in told]
+        return primary_host.choose_precedence(
+            record,
+            has_deposed=any(has_deposed(record, other) or has_outrun(record, other) for other in others),
+            has_written=has_written_since(record, self._alone_since.get(service, record).position),
+        )
+
     def on_master(self, name: str) -> None:
         """Record the election at once, because the former primary may return at any time."""
-        if name in self._hosts or self._has_unaware_master:
+        if name in self._hosts or self._precedences:
             self._loop.wake(self, self._loop.now(), self._review)
 
     def rename(self, names: Mapping[str, str]) -> None:
@@ -169,17 +181,20 @@ class PrimaryRole:
             self._arbiter.add(name, Reason.READ_ONLY)
         else:
             self._arbiter.remove(name, Reason.READ_ONLY)
-        is_ahead = name in self._hosts and self._hosts[name].is_ahead_unheard and self.is_linked()
-        knows_better = is_ahead or self._has_unaware_master
-        if knows_better and self._is_master(router):
-            self._arbiter.add(name, Reason.LATER_ELECTION)
-        else:
-            self._arbiter.remove(name, Reason.LATER_ELECTION)
+        own = self._hosts[name].precedence if name in self._hosts and self.is_linked() else None
+        precedence = next((reason for reason in PRECEDENCES if reason is own or reason in self._precedences), None)
+        gives_lease = precedence is Reason.UNHEARD_WRITES and Reason.SERVES_LESS in self._arbiter.list_reasons(name)
+        held = precedence if self._is_master(router) and not gives_lease else None
+        if held is not None:  # first, so that the priority does not fall in between
+            self._arbiter.add(name, held)
+        for reason in PRECEDENCES:
+            if reason is not held:
+                self._arbiter.remove(name, reason)
         gives_way = router.machine.master and router.machine.master_priority in (STANDBY, READ_ONLY_PRIORITY)
         accepts_writes = bool(roles) and all(each.role is Role.CLAIMS and not each.is_read_only for each in roles)
         if gives_way and accepts_writes and router.machine.state is State.BACKUP and not self._find_refusal(name):
             self._arbiter.take_missed_offer(name)
-        if (roles or knows_better) and not self._is_reviewing:
+        if (roles or precedence) and not self._is_reviewing:
             self._is_reviewing = True
             self._loop.wake(self, self._loop.now() + INTERVAL, self._review)
 
@@ -232,10 +247,11 @@ class PrimaryRole:
             name for name in self._trusted & self._routers.keys() if Reason.TAKEOVER in self._arbiter.list_reasons(name)
         }
         for name, router in list(self._routers.items()):
-            if self._has_unaware_master or self._list_keys(router):
+            if self._precedences or self._list_keys(router):
                 self._apply(router)
             if self._list_keys(router) and router.machine.state is State.MASTER and not self._find_refusal(name):
-                self._keep(name, primary_host.confirm(self._hosts[name], self._read_view(router), now))
+                view, is_chosen = self._read_view(router), Reason.TAKEOVER in self._arbiter.list_reasons(name)
+                self._keep(name, primary_host.confirm(self._hosts[name], view, now, is_chosen=is_chosen))
                 self._trusted.discard(name)
                 self._apply(router)
 

@@ -131,6 +131,11 @@ def test_a_model_tells_what_its_database_tells(kind):
         group.detach(second)
         replica.promote()
         twins.compare(second)
+        unused = twins.ask(second).lineage.position.writes
+        assert twins.ask(second).lineage.position.writes == unused
+        group.ask(second, group.session.insert.format(next(twins.rows)))
+        used = twins.ask(second).lineage
+        assert used.position.writes > unused or (used.is_unlogged and kind is LoneRedis)
 
         group.start(first)
         primary.start()

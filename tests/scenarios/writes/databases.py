@@ -149,6 +149,7 @@ class Postgresql(Database):
         name, position = f"{self.system}/{self.timeline}", locate(self.system, len(self.log))
         if self.source:
             return NO_ROW._replace(lineage=Lineage(sources=(name,), position=position))
+        position = position._replace(commits=len(self.rows))
         inherited = None if self.replayed is None else locate(self.system, self.replayed)
         lineage = Lineage(name, system=self.system, timeline=self.timeline, position=position, inherited=inherited)
         return pass_check(lineage)

@@ -13,6 +13,7 @@ from lvs_agent import succession
 from lvs_agent.pool import primary
 from lvs_agent.server_role import Role, TrackedRole, classify_failure
 from lvs_agent.vrrp import primary_host
+from lvs_agent.vrrp.reasons import RULES
 
 from ..directors.files import R1, R2
 from ..test_one_primary import TIMEOUT, start
@@ -62,7 +63,10 @@ class Node:
     def __init__(self):
         self.state, self.disk, self.stored_at, self.heard, self.is_master = None, None, 0.0, {}, False
         self.started_at = self.advert_at = -math.inf
-        self.masters = {}
+        self.masters, self.alone_since = {}, None
+
+    def find_raise(self, precedence):
+        return RULES[precedence].limit if self.is_master and precedence else 0
 
 
 class Elections(contextlib.ExitStack):
@@ -122,7 +126,18 @@ class Service(Elections):
             for index, (told, _at) in node.heard.items()
             if succession.is_of_master(told.record, node.masters.get(index), is_master=told.is_master)
         }
-        return node.is_master and any(succession.has_deposed(node.state.record, one) for one in node.masters.values())
+        record = node.state.record
+        is_split = succession.may_be_split(record, [index in self.list_heard(node) for index in node.heard])
+        node.alone_since = (node.alone_since or record.position) if is_split else None
+        precedence = primary_host.choose_precedence(
+            record,
+            has_deposed=any(
+                succession.has_deposed(record, one) or succession.has_outrun(record, one)
+                for one in node.masters.values()
+            ),
+            has_written=succession.has_written_since(record, node.alone_since),
+        )
+        return node.find_raise(precedence)
 
     def list_receivers(self, index, node):
         return (
@@ -173,7 +188,7 @@ class FloatingIp(Elections):
 
     def rank(self, node):
         """With nopreempt, a priority decides only between two masters."""
-        return node is self.trusted, node.is_master, node.is_master and node.state.is_ahead_unheard
+        return node is self.trusted, node.is_master, node.find_raise(node.state.precedence)
 
     def list_receivers(self, index, _node):
         return [index]
@@ -193,7 +208,7 @@ class FloatingIp(Elections):
         view = primary_host.View(role, node.is_master, node.advert_at, reports, is_linked=True)
         node.state = primary_host.follow(node.state, view, now)
         if node.is_master and self.is_able(node):
-            node.state = primary_host.confirm(node.state, view, now)
+            node.state = primary_host.confirm(node.state, view, now, is_chosen=node is self.trusted)
             if node is self.trusted:
                 node.state, self.trusted = primary_host.follow(node.state, view, now), None
         self.store(node, node.state.report._replace(witness=None), node.state.record)

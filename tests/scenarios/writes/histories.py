@@ -80,7 +80,7 @@ class World:
             return UNREACHABLE
         return self.databases[index].tell() if self.databases[index].is_up else REFUSED
 
-    def run(self, seconds):
+    def run(self, seconds, *, is_writing=True):
         for _step in range(round(seconds / STEP)):
             self.now += STEP
             for index, database in enumerate(self.databases):
@@ -91,7 +91,7 @@ class World:
                     self._isolated_at[database] = self.now
                 database.replicate(has_path=database.source and self.has_path(index, database.source.number - 1))
             for index in self.directors.step():
-                if self.databases[index].is_writable and self._is_checked(self.databases[index]):
+                if is_writing and self.databases[index].is_writable and self._is_checked(self.databases[index]):
                     self._write(self.databases[index])
 
     def _is_checked(self, database):
@@ -137,14 +137,10 @@ class World:
         return "" if any(row in one.rows for one in keepers) else "no server has it"
 
     def _must_stay(self, row, database):
-        """Return whether the primary works and has the row, so that only a command may take its clients away.
-
-        That a server which was promoted while it was cut off takes them too is a limit in docs/databases.md.
-        """
+        """Return whether the primary works and has the row, so that only a command may take its clients away."""
         writer = self.writer
         works = self.is_served and writer.is_writable and self._is_present(writer) and row in writer.rows
-        was_cut_off = self.now <= self._isolated_at.get(database, 0) + 2 * CHECK_TIME
-        return works and not was_cut_off and database is not self.chosen
+        return works and database is not self.chosen
 
     def apply(self, verb, index):
         """An event that makes no sense in the present state does nothing."""

@@ -95,6 +95,12 @@ POSTGRESQL = {
         False,
         TIMELINE_26._replace(position=LSN, inherited=FORK),
     ),
+    "with its next transaction": (
+        True,
+        encode_values(b"7 primary 1A 1/A0 741"),
+        False,
+        TIMELINE_26._replace(position=LSN._replace(commits=741)),
+    ),
     "restarted": (True, encode_values(b"7 primary 1A 1/A0"), False, TIMELINE_26._replace(position=LSN)),
     "a standby's position": (
         False,
@@ -129,6 +135,10 @@ REDIS = {
     "promoted after such a start": (
         "role:master master_replid:b master_replid2:a total_net_repl_input_bytes:0 | cmdstat_slaveof:calls=1,usec=9",
         Lineage("b", parent="a"),
+    ),
+    "without a backlog": (
+        "role:master master_replid:a repl_backlog_active:0",
+        Lineage("a", parent="", is_unlogged=True),
     ),
     "with its log": (
         "role:master master_replid:a aof_enabled:1 db0:keys=5,expires=0",

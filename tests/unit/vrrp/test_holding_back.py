@@ -259,9 +259,10 @@ def expect_priority(reasons) -> int:
     """As docs/internals/mastership.md says it."""
     if Reason.TAKEOVER in reasons:
         return 1 if Reason.STOPPING in reasons else 254
-    if Reason.LATER_ELECTION in reasons and reasons <= {Reason.LATER_ELECTION, Reason.SERVES_LESS}:
-        return 253 - (Reason.SERVES_LESS in reasons)
-    reasons = reasons - {Reason.LATER_ELECTION}
+    precedences = {Reason.LATER_ELECTION: 253, Reason.UNHEARD_WRITES: 251, Reason.UNUSED_ELECTION: 250}
+    if reasons & precedences.keys() and reasons <= {*precedences, Reason.SERVES_LESS}:
+        return min(precedences.get(reason, 252) for reason in reasons)
+    reasons = reasons - precedences.keys()
     if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
         return 201
     others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}

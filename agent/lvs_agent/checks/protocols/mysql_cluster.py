@@ -19,8 +19,9 @@ Rows = Optional[list[dict[str, str]]]
 """The result of a query, with the names of its columns in lower case; None after an error."""
 
 SETTINGS = (
-    "show variables where variable_name in ('server_id', 'version', 'gtid_mode', 'wsrep_on', 'wsrep_provider',"
-    " 'wsrep_reject_queries', 'group_replication_group_name', 'group_replication_single_primary_mode')"
+    "show variables where variable_name in ('server_id', 'version', 'gtid_mode', 'log_bin', 'wsrep_on',"
+    " 'wsrep_provider', 'wsrep_reject_queries', 'group_replication_group_name',"
+    " 'group_replication_single_primary_mode')"
 )
 """Unlike a SELECT, this needs no privilege, and works where the variables do not exist."""
 GALERA_STATUS = "show global status where variable_name in ('wsrep_ready', 'wsrep_cluster_status', 'wsrep_local_state')"
@@ -73,11 +74,12 @@ def examine_node(*, asks_role: bool) -> Generator[str, Rows, Node]:
     has_gtids = is_mariadb or settings.get("gtid_mode") == "ON"
     if has_gtids and (rows := (yield MARIADB_GTIDS if is_mariadb else MYSQL_GTIDS)):
         position = (_read_mariadb_gtids if is_mariadb else _read_mysql_gtids)(rows[0].get("gtids", ""))
+    lineage = Lineage(name, position=position, is_unlogged=settings.get("log_bin") == "OFF")
     for query in MARIADB_SOURCES if is_mariadb else MYSQL_SOURCES:
         if (channels := (yield query)) is not None:
-            return _judge_channels(Lineage(name, position=position), channels)
+            return _judge_channels(lineage, channels)
     grant = "SLAVE MONITOR" if is_mariadb else "REPLICATION CLIENT"
-    return Node(lineage=Lineage(name, hides_sources=True, position=position, grant=grant))
+    return Node(lineage=lineage._replace(hides_sources=True, grant=grant))
 
 
 def _read_mariadb_gtids(text: str) -> Position:

@@ -130,6 +130,7 @@ def _judge_role(fields: dict[str, str]) -> Outcome:
     is_durable = fields.get("aof_enabled") == "1" and "keys" in fields.values()  # as in db0:keys=5
     parent = former if _was_replica(fields) else ""
     lineage = Lineage(name, parent=parent, position=position, inherited=inherited, is_durable=is_durable)
+    lineage = lineage._replace(is_unlogged=fields.get("repl_backlog_active") == "0")
     return Outcome(True, "it is the primary", lineage=lineage if name else None)
 
 
