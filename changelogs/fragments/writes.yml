@@ -8,7 +8,8 @@ bugfixes:
   - one_primary - ``two-primaries`` and ``primary-unknown`` show both positions, and never advise overwriting a server.
 minor_changes:
   - one_primary - ``status`` warns with ``replica-behind`` while a replica does not keep up, and with ``writes-missing`` if a new primary lacked writes.
-  - one_primary - The warning ``pair-or-replica`` is gone, and ``same_data`` need not be written. The play warns only if the check's account lacks its
+  - >-
+    one_primary - The warning ``pair-or-replica`` is gone, and ``same_data`` need not be written. The play warns only if the check's account lacks its
     grant, and names it. ``same_data: false`` does not end that warning.
 breaking_changes:
   - one_primary - ``lvs-agent takeover`` makes a host's writable database the primary even beside a working master. If a script of yours runs it, let the
