@@ -17,7 +17,9 @@ CLONE_NEWNS = 0x20000
 OVERLAY = """mount --make-rslave /; mount -t tmpfs tmpfs "$0/layers"
 for each in usr etc var/lib var/log var/spool; do
   layer=$0/layers/$each; mkdir -p "$0/tree/$each" "$layer/upper" "$layer/work" "$layer/merged"
-  mount -t overlay servers -o "lowerdir=/$each:$0/tree/$each,upperdir=$layer/upper,workdir=$layer/work" "$layer/merged"
+  lower=/$each:$0/tree/$each
+  [ $each != usr ] || lower=$0/tree/usr:/usr    # a server may come with a newer library than the machine has
+  mount -t overlay servers -o "lowerdir=$lower,upperdir=$layer/upper,workdir=$layer/work" "$layer/merged"
   { findmnt -rno TARGET; echo "$1"; } | grep "^/$each/" | while read -r path; do    # an overlay would hide them
     mount --rbind "$path" "$layer/merged${path#/$each}"
   done
