@@ -27,7 +27,7 @@ class Responses:
         self._open: set[wire.Connection] = set()
         self._looked_at = -math.inf
 
-    def look(self, now: float) -> bool:
+    def has_responded(self, now: float) -> bool:
         """Return whether the application has sent data or completed a connection since the last look."""
         was_open, seconds = self._open, now - self._looked_at
         self._open, self._looked_at, has_responded = set(), now, False

@@ -45,7 +45,7 @@ class Slowness:
             usual = _WEB_PORTS if isinstance(condition.check, HttpCheck) else ()
             ports = {condition.port, plan.client_port, *usual} - {0}
             self._responses[key] = Responses({ip_address(vip).packed for vip in plan.vips}, ports)
-        return self._responses[key].look(now)
+        return self._responses[key].has_responded(now)
 
     def keep_only(self, keys: Collection[Hashable]) -> None:
         """Forget the conditions that have left the file."""

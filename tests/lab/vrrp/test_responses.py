@@ -41,10 +41,10 @@ class Application(contextlib.ExitStack):
     def has_responded(self, action):
         """The kernel's ages are in ticks of up to 10 ms, so what came before the first look must be older than that."""
         time.sleep(0.05)
-        self.responses.look(time.monotonic())
+        self.responses.has_responded(time.monotonic())
         time.sleep(0.05)
         action()
-        return self.responses.look(time.monotonic())
+        return self.responses.has_responded(time.monotonic())
 
 
 @pytest.fixture

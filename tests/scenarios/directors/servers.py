@@ -39,7 +39,7 @@ class Responses:
     def __init__(self, _addresses, _ports):
         self._has_looked = False
 
-    def look(self, _now):
+    def has_responded(self, _now):
         has_looked, self._has_looked = self._has_looked, True
         return has_looked and running.process.director.responds_to_clients()
 
