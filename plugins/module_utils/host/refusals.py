@@ -8,9 +8,12 @@ connection, but the client repeats a SYN that got no answer. So the rules drop t
 client reaches the restarted application or another server.
 
 Clients must not hang on a port that stays closed. So only a port that has accepted a connection is silent, and only
-for three seconds after its first refusal, or until it accepts the next one. If it then refuses a client that has
-already waited, silence does not help: a firewall sheds load, or the program keeps crashing. Such a port does not fall
-silent again while it goes on refusing.
+for three seconds after its first refusal, or until it accepts the next one. No client waits for longer either.
+
+A firewall that sheds load sends the same refusals, and silence does not help its clients. It shows when a port has
+accepted a connection, and then refuses a waiting client whose SYN has not passed the firewall. Such a port does not
+fall silent again while it goes on refusing. A director cannot see what passes a server's firewall, so with NAT the
+same holds for a program that keeps crashing.
 
 Ports are told apart by their address: an application that listens for its health check and not on the VIP refuses its
 clients at once.
@@ -25,10 +28,12 @@ _FAMILIES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
 _REFUSAL = "tcp flags == rst | ack tcp sequence 0"
 """Only the reset that answers a SYN has this form (RFC 9293 3.10.7.1)."""
 _ACCEPTANCE = "tcp flags & (syn | ack) == syn | ack"
+_REQUEST = "tcp flags & (syn | ack) == syn"
 _SILENT_FOR = "3s"
 """A client sends its third SYN just after this time, and its fourth may come four seconds later."""
 _CLOSING_FOR = "100ms"
-"""For so long after the first refusal, an accepted connection may be one that was under way when the port closed."""
+"""The time within which a SYN is answered. For so long after the first refusal, an accepted connection may be one that
+was under way when the port closed."""
 _REFUSING_FOR = "5s"
 """Refusals that are less far apart have the same cause. It exceeds the pauses between a client's first SYNs, so a
 client that waits is remembered for as long."""
@@ -44,13 +49,17 @@ class Port(NamedTuple):
 
 
 class Place(NamedTuple):
-    """The hooks at which the answers to SYNs are seen, and at which refusals are dropped."""
+    """The hooks at which the answers to SYNs are seen, and at which refusals are dropped.
+
+    admit: the hook behind the firewall of the application's host, if the rules are on that host.
+    """
 
     observe: str
     withhold: str
+    admit: str = ""
 
 
-ON_SERVER = Place("postrouting priority 110", "postrouting priority 111")
+ON_SERVER = Place("postrouting priority 110", "postrouting priority 111", "input priority 2147483646")
 """On the host of the application: after NAT, where a container's answers have the VIP too."""
 ON_DIRECTOR = Place("prerouting priority 0", "forward priority 0")
 """For NAT: before IPVS takes a refusal for the end of the connection. The director's own checks are not forwarded."""
@@ -64,11 +73,16 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
     if not addresses:
         return ()
     commands = []
-    for chain, hook in (("observe", place.observe), ("withhold", place.withhold)):
-        commands.append(f"add chain inet {table} {chain} {{ type filter hook {hook}; policy accept; }}")
-        commands.append(f"add rule inet {table} {chain} tcp flags & (syn | rst) == 0 accept")
+    for chain, hook in place._asdict().items():
+        if hook:
+            commands.append(f"add chain inet {table} {chain} {{ type filter hook {hook}; policy accept; }}")
+            commands.append(f"add rule inet {table} {chain} tcp flags & (syn | rst) == 0 accept")
     for family in sorted({family for family, _port in addresses}):
         commands += _follow_ports(f"inet {table}", family)
+        client = f"{family} saddr . tcp sport"
+        note_admitted = f"{_REQUEST} {client} @{family}_waiting update @{family}_admitted {{ {client} }}"
+        if place.admit:  # a SYN for a container is forwarded, and so passes `observe` instead
+            commands += [f"add rule inet {table} {chain} {note_admitted}" for chain in ("admit", "observe")]
     for (family, port), listed in sorted(addresses.items()):
         source = f"{family} saddr {{ {', '.join(sorted(listed))} }}" + (f" tcp sport {port}" if port else "")
         key = f"{family} saddr . tcp sport"
@@ -82,15 +96,18 @@ def _follow_ports(table: str, family: str) -> list[str]:
     key, client = f"{family} saddr . tcp sport", f"{family} daddr . tcp dport"
     options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
     timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR}
-    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR)
-    opened, silent, closing, refusing, waiting = (f"@{family}_{state}" for state in timeouts)
+    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR, patient=_SILENT_FOR, admitted=_CLOSING_FOR)
+    opened, silent, closing, refusing, waiting, patient, admitted = (f"@{family}_{state}" for state in timeouts)
     fall_silent = f"delete {opened} {{ {key} }} update {closing} {{ {key} }} update {silent} {{ {key} }}"
-    go_on_refusing, withhold = f"update {refusing} {{ {key} }} accept", f"update {waiting} {{ {client} }} counter drop"
+    go_on_refusing = f"update {refusing} {{ {key} }} accept"
+    is_rejected = f"{key} {opened} {client} {waiting} {client} != {admitted}"
+    is_withheld = f'{_REFUSAL} oifname != "lo" {key} {silent}'
     return [
         *(f"add set {table} {family}_{state} {{ {options} timeout {time}; }}" for state, time in timeouts.items()),
         f"add rule {table} observe {_REFUSAL} {key} {refusing} {go_on_refusing}",
-        f"add rule {table} observe {_REFUSAL} {key} {opened} {client} {waiting} {go_on_refusing}",
+        f"add rule {table} observe {_REFUSAL} {is_rejected} {go_on_refusing}",
         f"add rule {table} observe {_REFUSAL} {key} {opened} {fall_silent}",
         f"add rule {table} observe {key} {silent} {_ACCEPTANCE} {key} != {closing} delete {silent} {{ {key} }}",
-        f'add rule {table} withhold {_REFUSAL} oifname != "lo" {key} {silent} {withhold}',
+        f"add rule {table} withhold {is_withheld} {client} != {waiting} update {patient} {{ {client} }}",
+        f"add rule {table} withhold {is_withheld} {client} {patient} update {waiting} {{ {client} }} counter drop",
     ]

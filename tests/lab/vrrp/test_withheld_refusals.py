@@ -156,21 +156,42 @@ def test_restarts_in_close_succession_refuse_nobody(lan):
             assert finish(waiting) == (0, True)
 
 
-def test_a_port_that_has_crashed_again_when_a_client_returns_refuses_at_once(lan):
-    def crash():
-        with listen(lan.d1, VIP, 84):
-            assert finish(begin(lan.client, VIP, 84)) == (0, False)
+def crash(lan, place, target):
+    """The program accepts one client, and is gone again."""
+    closing = f"list set inet lvs_agent_refusals {'ip6' if ':' in target[0] else 'ip'}_closing"
+    becomes(lambda: "expires" in lan.d1.run("nft", closing), False)
+    with listen(*place):
+        assert finish(begin(lan.client, *target)) == (0, False)
 
-    crash()
-    waiting = begin(lan.client, VIP, 84)
-    assert (
-        wait(lambda: "expires" not in lan.d1.run("nft", "list set inet lvs_agent_refusals ip_closing"), 2) is not None
-    )
-    crash()
-    assert finish(waiting)[0] == errno.ECONNREFUSED
-    for _crash in range(3):
-        crash()
-        assert finish(begin(lan.client, VIP, 84)) == (errno.ECONNREFUSED, False)
+
+@pytest.mark.parametrize(
+    ("server", "address", "port", "target"),
+    [("d1", VIP, 84, (VIP, 84)), ("d1", VIP6, 84, (VIP6, 84)), ("d2", SERVER, 9090, (VIP, 8081))],
+    ids=["IPv4", "IPv6", "container"],
+)
+def test_a_client_that_meets_a_second_crash_gets_the_next_start(lan, server, address, port, target):
+    lan.d1.run("nft", PUBLISHED_PORT)
+    becomes(lambda: count_refusing(lan.d1), 0)
+    place = getattr(lan, server), address, port
+    crash(lan, place, target)
+    waiting = begin(lan.client, *target)
+    crash(lan, place, target)
+    assert wait(lambda: has_repeated(waiting), 2) is not None
+    with listen(*place):
+        assert finish(waiting) == (0, True)
+
+
+def test_a_client_that_meets_only_crashes_does_not_hang(lan):
+    def is_refused():
+        with listen(lan.d1, VIP, 86):
+            assert finish(begin(lan.client, VIP, 86)) == (0, False)
+        return select.select([], [waiting], [], 0.3)[1]
+
+    with listen(lan.d1, VIP, 86):
+        assert finish(begin(lan.client, VIP, 86)) == (0, False)
+    waiting = begin(lan.client, VIP, 86)
+    assert wait(is_refused, 5) is not None
+    assert finish(waiting) == (errno.ECONNREFUSED, True)
 
 
 def test_a_port_that_is_open_only_on_another_address_refuses_at_once(lan):
