@@ -31,6 +31,7 @@ class Host:
     announcer: Announcer
     listener: Listener
     reply_listener: Listener
+    stranger_listener: Listener
     scripts: Scripts
     memory: Memory
     clock: Callable[[], float]
@@ -42,6 +43,6 @@ class Host:
     def open(cls, loop: Loop, scripts: Scripts, handover_path: str) -> Host:
         """Those of this host."""
         memory = memory_io.open_memory(handover_path, "vrrp")
-        listeners = Listener(loop), Listener(loop, only_replies=True)
+        listeners = Listener(loop), Listener(loop, only_replies=True), Listener(loop, only_replies=True)
         permits = find_permits(handover_path)
         return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), *listeners, scripts, memory, time.time, permits)

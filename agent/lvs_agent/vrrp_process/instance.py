@@ -79,6 +79,7 @@ class VirtualRouter:
         self.last_advert: packet.ValidAdvert | None = None
         self.heard_at, self.heard_source = -math.inf, b""  # of the last advert that was no copy (advert_relay.py)
         self.on_advertised: Callable[[VirtualRouter, int], None] = lambda _router, _priority: None
+        self.on_stranger: Callable[[VirtualRouter, bytes], None] = lambda _router, _source: None
         self.discarded: discards.Series | None = None
         self.peer_adverts = 0  # those that reached it from other directors, also discarded ones
         self._accepted: tuple[packet.Expect, packet.Datagram, packet.ValidAdvert] | None = None
@@ -364,6 +365,8 @@ class VirtualRouter:
             self.discards[received.value] += 1
             self.reasons.refused(self.plan.name, received, datagram.source, now)
             self.discarded = discards.record(self.discarded, received, datagram, self.plan, now)
+            if received is packet.Discard.ADDRESSES:
+                self.on_stranger(self, datagram.source)
             if received is not packet.Discard.OWN:
                 self.peer_adverts += discards.is_from_peer(datagram, self.plan)
                 self._log_limited(received.value, f"discarded an advert from {text(datagram.source)}", now)

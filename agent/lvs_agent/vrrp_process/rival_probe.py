@@ -53,11 +53,12 @@ def encode_probe(plan: Instance, vip: link.Address, links: link.Links, *, like_c
     interface = link.named(links, name)
     if interface is None or len(interface.mac) != 6 or interface.flags & (link.IFF_NOARP | link.IFF_LOOPBACK):
         return None
-    source = link.primary(interface, plan.family, {address.address for address in plan.addresses}) or b""
-    if plan.family == 6 and not source:
+    family = 4 if len(vip.address) == 4 else 6  # an excluded address may be of the other one
+    source = link.primary(interface, family, {address.address for address in plan.addresses}) or b""
+    if family == 6 and not source:
         return None
     tested = [source] if source else []
-    if plan.family == 4:
+    if family == 4:
         tested.append(_NOBODY)
     proxy_tests = {address: frames.make_broadcast(encode_frame(interface.mac, source, address)) for address in tested}
     frame = encode_frame(interface.mac, source, vip.address)

@@ -61,6 +61,7 @@ from .returning import Returning
 from .sockets import AdvertSockets
 from .standings import list_standings
 from .static_objects import StaticObjects
+from .strangers import Strangers
 from .sysctls import Sysctls, states_of
 from .tracking import Tracking
 
@@ -155,6 +156,7 @@ class Routers:
                 self.routers, lambda: self.links, self._follow_advert, send_to_parent, host.reply_listener
             ),
         )
+        self.strangers = Strangers(loop, host.stranger_listener, lambda: self.links)
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
@@ -320,6 +322,7 @@ class Routers:
                 plan.instances[name], self.netlink, self.pacer, self.clock, self.send_to_parent
             )
             self.routers[name].on_advertised = self.relay.on_advertised
+            self.routers[name].on_stranger = self.strangers.on_advert
         self.relay.configure()
         self.sockets.log_unknown_vrids = plan.process.log_unknown_vrids
         for name in new:

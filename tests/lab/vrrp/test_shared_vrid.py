@@ -74,6 +74,32 @@ def test_a_director_that_starts_with_a_former_vip_yields_to_its_peer(segment, is
     assert_yields(backup)
 
 
+@pytest.mark.parametrize(("shared", "priority"), [("10.9.0.99", 100), ("fd00::99", 200)])
+def test_a_director_that_starts_with_another_vip_does_not_double_an_excluded_address(segment, shared, priority):
+    first, second = segment.add(), segment.add()
+    excluded = f"virtual_ipaddress_excluded {{\n{shared}\n}}"
+    first.up(instance(150, excluded, address=OTHER_VIP))
+    first.expect(lambda: first.has(shared))
+    second.up(instance(priority, excluded))
+    master, backup = (first, second) if priority < 150 else (second, first)
+    backup.expect(lambda: count_adverts(backup) >= 5 and segment.holders(shared) == [master])
+    assert "-> MASTER" not in second.log() or master is second
+
+
+def test_a_stranger_takes_no_excluded_address_either(segment):
+    stranger, master, backup = segment.add(), segment.add(), segment.add()
+    stranger.up(instance(200, address=OTHER_VIP))
+    stranger.expect(lambda: stranger.has(OTHER_VIP))
+    excluded = "virtual_ipaddress_excluded {\n10.9.0.99\n}"
+    master.up(instance(150, excluded))
+    master.expect(lambda: master.has(VIP))
+    backup.up(instance(100, excluded))
+    backup.expect(lambda: count_adverts(backup) >= 5 and "vrrp-adverts-discarded" in backup.problems())
+    assert segment.holders() == [master]
+    master.stop(master.program)
+    backup.expect(lambda: backup.has(VIP))
+
+
 def count_adverts(director):
     return director.status()["vrrp"]["instances"]["A"]["counters"].get("advert_received", 0)
 
