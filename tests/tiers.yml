@@ -563,6 +563,7 @@ tiers:
   tests/lab/sandbox/test_sandbox_clusters.py: {"*": soak, "*[readme-*": all}
   tests/lab/shipped/test_acknowledged_rows.py: {"*": soak, "*[Postgresql]": all, "*[Mysql]": all, "*[Redis]": all}
   tests/lab/shipped/test_database_services.py: {"*": soak, "*[Valkey]": all}
+  tests/lab/shipped/test_missing_grant.py: {"*": soak, "*[Mariadb]": all}
   tests/lab/shipped/test_tracked_databases.py: soak
   tests/lab/shipped/test_web_dns_and_ssh.py:
     "*": soak

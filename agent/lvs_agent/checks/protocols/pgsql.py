@@ -262,8 +262,11 @@ class _Session(Upgradable):
     def _read_error(self, content: bytes) -> Outcome:
         """Return the outcome of an ErrorResponse."""
         fields = {part[:1]: part[1:] for part in content.split(b"\0") if part}
-        reason = make_excerpt(fields.get(b"M", b"error"), 120, self._check.passwd).decode("utf-8", "replace")
-        text, state = f"{'query' if self._logged_in else 'login'}: {reason}", fields.get(b"C", b"")
+        words, state = fields.get(b"M", b"error"), fields.get(b"C", b"")
+        if state == _NO_PRIVILEGE and b"D" in fields:  # only the detail names the privilege
+            words += b": " + fields[b"D"]
+        reason = make_excerpt(words, 120, self._check.passwd).decode("utf-8", "replace")
+        text = f"{'query' if self._logged_in else 'login'}: {reason}"
         if state.startswith(_REFUSED_LOGIN) and not self._logged_in:
             return self._refuse_login(text)
         is_bad = state != _NO_PRIVILEGE if self._logged_in else state.startswith(_UNFIT)
