@@ -24,14 +24,16 @@ KINDS = (
     databases.MariadbWithoutGrant,
     databases.MariadbPair,
     databases.Mysql,
+    databases.Mysql9,
     databases.MysqlWithoutGrant,
     databases.MysqlPair,
     databases.Galera,
     databases.GroupReplication,
     databases.Redis,
+    databases.LoneRedis,
 )
 
-pytestmark = [pytest.mark.netns(limit=LIMIT * len(KINDS)), pytest.mark.needs("uml", "tun")]
+pytestmark = [pytest.mark.netns(limit=LIMIT * len(KINDS)), pytest.mark.needs("uml", "tun", "history")]
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -28,29 +28,11 @@ pytestmark = pytest.mark.netns(limit=900)
 
 LOGIN = f'login lvs\npasswd "{PASSWORD}"'
 MYSQL_CHECK = f'MYSQL_CHECK {{\n{LOGIN}\nrequest "select 1"\n}}'
-
-
-class LoneRedis(real.Redis):
-    """Without Sentinel, which would undo the steps."""
-
-    size = 2
-
-    def create(self):
-        for host in self.hosts:
-            self.join(host)
-
-    def await_replicas(self):
-        real.Operated.await_replicas(self)
-
-    def start_empty(self, host):
-        self.join(host)
-
-
 KINDS = {
     real.Postgresql: (models.Postgresql, f'PGSQL_CHECK {{\n{LOGIN}\ndatabase postgres\nrequest "select 1 where not pg_is_in_recovery()"\n}}'),
     real.Mysql: (models.Mysql, MYSQL_CHECK),
     real.Mariadb: (models.Mysql, MYSQL_CHECK),
-    LoneRedis: (models.Redis, "REDIS_CHECK {\n}"),
+    real.LoneRedis: (models.Redis, "REDIS_CHECK {\n}"),
 }  # fmt: skip
 
 
@@ -135,7 +117,7 @@ def test_a_model_tells_what_its_database_tells(kind):
         assert twins.ask(second).lineage.position.writes == unused
         group.ask(second, group.session.insert.format(next(twins.rows)))
         used = twins.ask(second).lineage
-        assert used.position.writes > unused or (used.is_unlogged and kind is LoneRedis)
+        assert used.position.writes > unused or (used.is_unlogged and kind is real.LoneRedis)
 
         group.start(first)
         primary.start()

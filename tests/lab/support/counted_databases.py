@@ -164,7 +164,7 @@ class Operated(shipped.Group):
 
 
 class Postgresql(Operated, shipped.Postgresql):
-    events = (*EVENTS, *MISHAPS)
+    events = (*EVENTS, *MISHAPS, "upgrade")
     session, administrator = PostgresqlSession, "postgres"
     rules = ("host all lvs all scram-sha-256", "host all,replication all all trust", "local all all trust")
     lock_query = "begin; lock table numbers in share mode"
@@ -198,6 +198,19 @@ class Postgresql(Operated, shipped.Postgresql):
         (self.folder / host.name / "pg_hba.conf").write_text("\n".join(self.rules))
         self.start(host)
         self.add_accounts(host)
+
+    def upgrade(self, host):
+        """Run pg_upgrade on a stopped server, and start it. From now on, all servers start with the new version."""
+        data, old_data = self.folder / host.name, self.folder / f"{host.name}.old"
+        data.rename(old_data)
+        old_programs, self.programs_folder = self.programs_folder, shipped.Postgresql18.programs_folder
+        self._run(
+            host, "initdb", "-U", "postgres", "-E", "UTF8", "--locale=C", "--wal-segsize=1", "--no-data-checksums"
+        )
+        shutil.copy(old_data / "pg_hba.conf", data)
+        program = ("env", "-C", str(self.folder), f"{self.programs_folder}/pg_upgrade", "-U", "postgres", "--no-sync")
+        host.run(*self._as_postgres, *program, "--link", "-b", old_programs, "-d", str(old_data), "-D", str(data))
+        self.start(host)
 
     def break_replication(self, host):
         self.ask(host, "alter system set primary_conninfo = 'host=127.0.0.1 port=1'", "select pg_reload_conf()")
@@ -339,6 +352,9 @@ class Mysql(Operated, shipped.Mysql):
 
 
 class Mariadb(Mysql):
+    """At the rollback, only the directors' disks tell that the first server, which accepts writes, is stale."""
+
+    events = ("crash", "return", "power cut", "rollback", "rebuild", "switchover", "backup", "standby", "restart", *MISHAPS)  # fmt: skip
     grant = "slave monitor"
     server = ("mariadbd", *MARIADB)
     options = ("--log-bin=binlog", "--log-slave-updates")
@@ -361,6 +377,10 @@ class Mariadb(Mysql):
     def follow(self, host, source):
         self.ask(host, "set global gtid_slave_pos = @@gtid_current_pos")
         super().follow(host, source)
+
+
+class Mysql9(Mysql):
+    prefix = shipped.Mysql9.prefix
 
 
 class MariadbWithoutGrant(Mariadb):
@@ -588,3 +608,25 @@ class Redis(Operated):
         with super().lock():
             yield
         self.ask(self.primary, "client unpause")
+
+
+class LoneRedis(Redis):
+    """Without Sentinel, which would undo a mishap. An empty primary is left out, because Redis copies it to its replica."""
+
+    size, events = 2, ("old backup", "idle promotion", "partition")
+
+    def create(self):
+        for host in self.hosts:
+            self.join(host)
+
+    def await_replicas(self):
+        Operated.await_replicas(self)
+
+    def revive(self, host):
+        """The snapshot of its stop is the backup."""
+        path = self.folder / host.name / "conf"
+        path.write_text(path.read_text().partition("replicaof")[0])
+        self.start(host)
+
+    def start_empty(self, host):
+        self.join(host)

@@ -10,6 +10,7 @@ the last release serves two more VIPs, which are measured but not judged.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -37,6 +38,8 @@ if TYPE_CHECKING:
 
 JUDGED = ("services", "track")
 OWN, HAPROXY, HAPROXY_ADDRESS = "own client", "HAProxy", "10.0.0.8"
+FIRST_ADDRESS = 20
+"""The last byte of the first address of the judged routes."""
 DOWNTIME, LOCK_TIME = 3, 5
 """Seconds for which a restart and a backup last."""
 AGE, OUTAGE = 5, 20
@@ -90,9 +93,9 @@ class Site:
         group.create()
         group.await_replicas()
         self.guest.await_boot()
-        self._install("", ROOT, 20)
+        self._install("", ROOT, FIRST_ADDRESS)
         if os.environ.get("COUNT_LAST_RELEASE"):
-            self._install(", last release", checkout(Path(tempfile.mkdtemp(dir=os.environ["OUT"]))), 40)
+            self._install(", last release", self.last_release, FIRST_ADDRESS + 20)
         self._start_haproxy()
         self._add_writers(OWN, lambda: group.addresses[group.primary])
         self._boot(1)  # a check may pass on all hosts, and then the first to start would get the floating IP
@@ -111,8 +114,12 @@ class Site:
         host.sysctl(**{"net/ipv4/conf/all/arp_ignore": 1, "net/ipv4/conf/all/arp_announce": 2})
         return host
 
-    def _install(self, suffix: str, root: Path, number: int) -> None:
-        """Prepare both routes of the checkout `root`. number: the last byte of the first of their addresses."""
+    @functools.cached_property
+    def last_release(self) -> Path:
+        return checkout(Path(tempfile.mkdtemp(dir=os.environ["OUT"])))
+
+    def _render(self, root: Path, number: int) -> tuple[dict[str, Installation], dict[str, Installation]]:
+        """Return both routes of the checkout `root`. number: the last byte of the first of their addresses."""
         path = subprocess.check_output([sys.executable, root / "conftest.py", "--agent-path"], text=True).strip()
         subprocess.run([sys.executable, "-m", "compileall", "-q", root / "agent", root / "plugins"], check=True)
         servers = {host.name: address for host, address in self.group.addresses.items()}
@@ -121,15 +128,18 @@ class Site:
             program = ["env", f"PYTHONPATH={path}", sys.executable, Path(__file__).with_name("render_short_form.py")]
             files = json.loads(subprocess.check_output(program, input=json.dumps([description, groups]), text=True))
             # Two versions on one host need a port each for their peer links.
-            for file in files.values() if suffix else ():
+            for file in files.values() if number != FIRST_ADDRESS else ():
                 file[0] = re.sub(r"(?m) peer \S+$", r"\g<0> 9652", file[0])
             return {name: Installation(groups["directors"][name], *file, path) for name, file in files.items()}
 
-        vip, floating_ip = f"10.0.0.{number}", f"10.0.0.{number + 10}"
+        vip, floating_ip = _name_vips(number)
         directors = {f"d{last}": f"10.0.0.{last}" for last in (number + 1, number + 2)}
         service = {**self.group.short_form, "real_servers": "real_servers"}
         balanced = render({"vip": vip, "services": [service]}, directors=directors, real_servers=servers)
-        tracked = render({"vip": floating_ip, "track": self.group.short_form}, directors=servers)
+        return balanced, render({"vip": floating_ip, "track": self.group.short_form}, directors=servers)
+
+    def _install(self, suffix: str, root: Path, number: int) -> None:
+        (vip, floating_ip), (balanced, tracked) = _name_vips(number), self._render(root, number)
         for host in self.group.hosts:
             host.batch(f"address add {vip}/32 dev lo")
         self.agents[f"services{suffix}"] = self.guest.Agents(vip, balanced)
@@ -205,7 +215,7 @@ class Site:
     def run(self, event: str) -> None:
         """Cause an event, and add its line to the table."""
         self.event = event
-        if event in ("crash", "switchover", "restart", *MISHAPS):
+        if event in ("crash", "switchover", "restart", "upgrade", *MISHAPS):
             self.group.await_replicas()
         needs_first = self.group.are_equal and event in ("crash", "backup", "standby", "restart", "broken pair")
         for _attempt in range(3):  # clients may return to the other server while the first one catches up
@@ -257,6 +267,14 @@ class Site:
     def _cause_power_cut(self) -> None:
         self._with_all_agents(lambda agents: agents.cut_power())
         self._boot()
+
+    def _cause_rollback(self) -> None:
+        """The last release starts with nothing but this version's disk, and then this version with what that has left."""
+        for root in (self.last_release, ROOT):
+            for route, installations in zip(JUDGED, self._render(root, FIRST_ADDRESS)):
+                self.agents[route].install(installations)
+            self._cause_power_cut()
+            self._await_writes()
 
     def _cause_rebuild(self) -> None:
         host = self.group.first
@@ -339,6 +357,17 @@ class Site:
         self._await_problem("accepts writes too")
         self.group.rebuild(host)
 
+    def _cause_upgrade(self) -> None:
+        """The standby is stopped with the primary, and is rebuilt when that has run for a while."""
+        (standby,) = self.group.list_others(self.group.primary)
+        self.group.stop(self.group.primary)
+        self.group.stop(standby)
+        self.group.upgrade(self.group.primary)
+        time.sleep(AGE)
+        shutil.rmtree(self.group.folder / standby.name)
+        self.group.join(standby)
+        self.group.await_replicas()
+
     def _cause_broken_pair(self) -> None:
         """The other half cannot log in, and then the primary restarts. Rows on that half would reach this one later."""
         host = self.group.primary = self.group.first
@@ -364,6 +393,10 @@ class Site:
         for route in JUDGED:
             if wait(lambda route=route: words in str(self.agents[route].list_problems()), 30, 1) is None:
                 self._note_fault(route, f"status does not say {words!r}")
+
+
+def _name_vips(number: int) -> tuple[str, str]:
+    return f"10.0.0.{number}", f"10.0.0.{number + 10}"
 
 
 def _make_page(port: int, is_up) -> ThreadingHTTPServer:

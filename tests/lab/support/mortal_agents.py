@@ -47,6 +47,10 @@ class Agents:
         self.folders = {name: Path(f"/run/agents-{vip}", name) for name in installations}
         self.programs: dict[str, subprocess.Popen] = {}
 
+    def install(self, installations: dict[str, Installation]) -> None:
+        """They apply from the next boot."""
+        self.installations = installations
+
     def boot(self, count: int | None = None) -> None:
         """Start those of the first `count` agents that do not run."""
         for name, installation in list(self.installations.items())[:count]:
