@@ -122,7 +122,7 @@ def test_the_play_names_the_missing_grant_until_it_is_given(kind, tmp_path):
         assert not [part for part in PASSWORD.split() if part in output]
 
         group.permit()
-        becomes(lambda: (agents.list_masters(), agents.list_problems()), ([group.first.name], []), 30)
+        becomes(lambda: (agents.list_masters(), agents.list_problems()), ([group.hosts[0].name], []), 30)
         output = verify(agents, description, tmp_path)
         assert "the cluster serves" in output
         assert ("unchecked" in output, grant in output) == (False, False)
