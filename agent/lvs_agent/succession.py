@@ -300,7 +300,8 @@ def _is_half_of_pair(record: Record, name: str, lineage: Lineage, witnesses: Map
     if name == record.primary and name not in record.stale:
         if record.lineage is None:  # an agent without this evidence has elected it
             return is_mutual or not sources
-        is_dissolved = any(one.is_promoted or witnesses[name].was_away for one in sources)
+        heirs = (one for one in sources if not record.is_lacked_by(one.lineage))
+        is_dissolved = any(one.is_promoted or witnesses[name].was_away for one in heirs)
         return is_mutual or (bool(record.lineage.sources) and not is_dissolved)
     present = witnesses[record.primary].lineage if record.primary in witnesses else None
     if present is not None:
@@ -354,9 +355,9 @@ def note_use(record: Record, lineage: Lineage | None) -> Record:
 def _count_writes(lineage: Lineage | None) -> tuple[str, int] | None:
     """Return what changes with each write of a server's own clients, if there is such a thing.
 
-    Redis may stop counting when it forgets its name.
+    Redis may stop counting when it forgets its name. Half of a pair also counts the writes that it gets from the other.
     """
-    if lineage is None or lineage.position is None or lineage.sources or lineage.is_unlogged:
+    if lineage is None or lineage.position is None or lineage.is_unlogged:
         return None
     return lineage.name, lineage.position.writes
 

@@ -4,6 +4,7 @@ bugfixes:
     This holds once all directors are upgraded.
   - one_primary - When a partition heals, the director that knows the new primary keeps the VIP. But if a standby was promoted where it got no
     writes, while the former primary went on taking them, the clients stay with the former primary.
+  - one_primary - A MySQL pair keeps its clients if the half that did not keep up is promoted, or the half that is cut off and idle.
   - one_primary - A Redis replica that has restarted is followed when Sentinel promotes it, and so is a PostgreSQL standby that reuses a rejected timeline.
   - one_primary - ``two-primaries`` and ``primary-unknown`` show both positions, and never advise overwriting a server.
 minor_changes:

@@ -93,14 +93,14 @@ class Databases:
 
 
 @contextlib.contextmanager
-def start(*, is_floating, durations=(), service=SERVICE, keyword="", is_started=True, **responses):
-    """keyword: stands beside one_primary."""
+def start(*, is_floating, durations=(), service=SERVICE, keyword="", is_started=True, count=2, **responses):
+    """keyword: stands beside one_primary. count: of the directors."""
     lines = ("nopreempt", files.own(files.block("track_check", "db"))) if is_floating else ()
     texts = [
-        files.global_defs([3 - number], syncs=not is_floating)
+        files.global_defs(sorted({*range(1, count + 1)} - {number}), syncs=not is_floating)
         + (TRACKED if is_floating else service).replace("one_primary", f"one_primary\n{keyword and files.own(keyword)}")
         + files.instance(priority, *lines)
-        for number, priority in enumerate(linked_site.PAIR, 1)
+        for number, priority in enumerate(linked_site.PAIR if count == 2 else linked_site.THREE, 1)
     ]
     with linked_site.Site(*texts, seed=1, started=False) as site:
         databases = Databases(site, is_floating=is_floating)

@@ -9,7 +9,10 @@ import pytest
 
 from lvs_agent import succession_json
 from lvs_agent.succession import Lineage
+from lvs_agent.vrrp_process.refresh import Refresh
 
+from . import linked_site
+from .directors import files
 from .directors.files import R1, R2
 from .writes import histories
 from .writes.databases import KINDS, Mysql, locate, pass_check
@@ -19,8 +22,8 @@ WITH_PROMOTION = ["PostgreSQL", "Redis", "MySQL"]
 both_ways = pytest.mark.parametrize("is_floating", [False, True], ids=["service", "floating"])
 
 
-def begin(kind, is_floating):
-    return histories.begin(History(kind, is_floating, 2, ()), has_agents=True)
+def begin(kind, is_floating, count=2):
+    return histories.begin(History(kind, is_floating, count, ()), has_agents=True)
 
 
 def play(world, *events):
@@ -254,6 +257,77 @@ def test_a_director_that_is_cut_off_with_the_idle_half_of_a_pair_does_not_bring_
         assert play(world, ("break", cut_off, 0), ("heal", cut_off, 15)) == other
         assert play(world, ("mend", cut_off, 10)) == other
         assert read_problems(world) == {}
+
+
+@both_ways
+@pytest.mark.parametrize(
+    "events",
+    [[("promote", 1, 1), ("partition", 0, 8), ("promote", 0, 20)], [("partition", 1, 8), ("promote", 1, 1)]],
+    ids=["after a switchover", "the idle half"],
+)
+@pytest.mark.parametrize("has_agents", [False, True], ids=["elections", "agents"])
+def test_half_of_a_pair_that_is_promoted_where_no_client_reaches_it_gets_no_writes(is_floating, events, has_agents):
+    histories.play(History("MySQL pair", is_floating, 2, events), has_agents=has_agents)
+
+
+@both_ways
+def test_a_pair_keeps_its_clients_if_the_half_that_did_not_keep_up_is_promoted(is_floating):
+    with begin("MySQL pair", is_floating) as world:
+        first, other = world.writer.number, 3 - world.writer.number
+        assert play(world, ("break", other, 10), ("promote", other, 10)) == first
+        assert "two-primaries" in read_problems(world)
+        assert play(world, ("restart", first, 8), ("power cut", 1, 15)) == first
+
+
+def test_an_unused_election_does_not_count_if_a_third_host_tells_of_it_first(monkeypatch):
+    with begin("Redis", is_floating=True, count=3) as world:
+        site = world.directors.site
+        play(world, ("partition", 3, 8), ("promote", 3, 12))
+        first, second, promoted = site.directors
+        site.cut_link(first, promoted)
+        world.apply("heal", 2)
+        with monkeypatch.context() as patch:  # the link to the third host also returns before the next advert
+            patch.setattr(site, "list_receivers", lambda sender, _interface: [second] * (sender is first))
+            patch.setattr(Refresh, "_send", lambda *_arguments: None)
+            promoted.is_cut_off = False
+            site.run_until(lambda: "director-silent" not in second.list_problems(), step=0.1)
+        assert site.find_receiver() is first
+        assert play(world, ("heal", 3, 8)) == 1
+        site.restore_links()
+        assert play(world, ("heal", 3, 5)) == 1
+
+
+@both_ways
+def test_a_restart_of_the_agent_in_a_partition_keeps_the_clients_where_the_writes_go(is_floating):
+    count = 3 if is_floating else 2
+    with begin("PostgreSQL", is_floating, count) as world:
+        play(world, ("partition", count, 5), ("promote", count, 5))
+        assert world.directors.site.directors[0].restart()["ok"]
+        world.run(10)
+        assert play(world, ("heal", count, 15)) == 1
+
+
+@both_ways
+def test_a_director_that_is_removed_from_the_file_no_longer_raises_the_priority(is_floating):
+    with begin("PostgreSQL", is_floating, count=3) as world:
+        master, _backup, removed = world.directors.site.directors
+        removed.cut_power()
+        play(world, ("crash", 2, 10))
+        assert "unheard-writes" in str(linked_site.read_instance(master))
+        master.reload(master.text.replace(files.own("peer 192.0.2.3"), ""))
+        world.run(5)
+        assert "unheard-writes" not in str(linked_site.read_instance(master))
+
+
+@both_ways
+def test_a_director_without_the_database_does_not_raise_the_priority(is_floating):
+    with begin("PostgreSQL", is_floating) as world:
+        master, other = world.directors.site.directors
+        other.cut_power()
+        other.start(files.global_defs([1], syncs=False) + files.instance(100, address="192.0.2.99"))
+        assert master.restart()["ok"]
+        world.run(15)
+        assert "unheard-writes" not in str(linked_site.read_instance(master))
 
 
 @both_ways

@@ -61,6 +61,8 @@ class PrimaryExchange:
                 record = message.records.get(name, Record(server))
                 opinions[name] = Opinion(record, tenure if record.primary == server else None, is_master)
             self._send(messages.PeerPrimaries(peer, opinions, message.reports))
+            if (opinions or message.reports) and not self._has_news:  # silence would look like a partition
+                stream.send(self._encode_own())
             return
         self._pass_on(peer, stream, message)
         # A returning director may take over within less than INTERVAL, and must not do so with another primary.

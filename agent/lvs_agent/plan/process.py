@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import stat
 from dataclasses import dataclass
+from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -35,7 +36,7 @@ class Process:
     `after_boot`, `startup_delay`: seconds after the boot and after the start of this process before an instance may
     become MASTER. `rttime`: microseconds of real-time work without blocking after which to log a warning. `peer_wait`:
     the longest delay in seconds of a starting instance while other directors send their connections.
-    `log_unknown_vrids`: log adverts for virtual routers that are not configured.
+    `peers`: the linked directors. `log_unknown_vrids`: log adverts for virtual routers that are not configured.
     """
 
     rt_priority: int | None = None
@@ -50,6 +51,7 @@ class Process:
     log_unknown_vrids: bool = False
     rttime: int = 0
     peer_wait: float = 0.0
+    peers: tuple[str, ...] = ()
     no_swap: bool = False
     name: str | None = None
     mailing: VrrpMail | None = None
@@ -77,6 +79,7 @@ def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
         log_unknown_vrids=bool(glob.log_unknown_vrids),
         rttime=glob.vrrp_rlimit_rttime or 0,
         peer_wait=(glob.peer_wait or PEER_WAIT) if glob.peers and glob.peer_key else 0.0,
+        peers=tuple(str(ip_address(one.address)) for one in glob.peers if glob.peer_key),
         name=glob.vrrp_process_name or _choose_name(glob, "vrrp"),
         mailing=mailing,
     )

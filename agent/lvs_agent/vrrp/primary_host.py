@@ -9,7 +9,7 @@ ELSEWHERE, and learns the rest from the reports of linked hosts and from the mas
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -73,7 +73,7 @@ class Host(NamedTuple):
     predecessor: str = ""
     """The linked host that last called itself the primary, until it has learnt of a later election."""
     missed_at: Mapping[str, float] = MappingProxyType({})
-    """For each linked host that has reported to this process: when its report was last missing."""
+    """For each of the peers: when its report was last missing."""
     alone_since: Position | None = None
     """The primary's position when the reports of another host ceased."""
 
@@ -96,6 +96,7 @@ class View(NamedTuple):
     """The input of a step. reports: the recent ones of linked hosts, by their names.
 
     master_heard_at: the last advert of another master whose database works; -inf if there is no such master now.
+    peers: the linked hosts in the file, except those that have said that they lack this virtual router.
     """
 
     role: TrackedRole
@@ -103,6 +104,7 @@ class View(NamedTuple):
     master_heard_at: float
     reports: Mapping[str, HostReport]
     is_linked: bool
+    peers: Collection[str]
 
 
 def choose_precedence(record: Record, *, has_deposed: bool, has_written: bool) -> Reason | None:
@@ -148,13 +150,14 @@ def follow(before: Host, view: View, now: float) -> Host:
     had_told = before.witness is not None and before.witness.lineage is not None
     witness = witness._replace(has_stayed=had_told and before.standing is Standing.PRIMARY)
 
-    missed_at = dict.fromkeys(before.missed_at, now) | {name: before.missed_at.get(name, now) for name in view.reports}
-    returned = [one.record for name, one in view.reports.items() if now < missed_at[name] + RIVALRY_TIME]
+    missed_at = dict.fromkeys(view.peers, now) | {name: before.missed_at.get(name, now) for name in view.reports}
+    returned = [name for name in view.reports if now < missed_at[name] + RIVALRY_TIME]
     record = _learn_of_successor(_void_elections(before.record, view, returned), view)
     standing = _judge(record, witness, view) if claims else None
     has_lasted = view.master_heard_at >= since + RIVALRY_TIME
     kept_up_at = min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now
-    is_heard_by_all = bool(view.reports) and missed_at.keys() == view.reports.keys()
+    is_heard_by_all = missed_at.keys() == view.reports.keys()
+    predecessor = before.predecessor if before.predecessor in view.peers else ""
     host = before._replace(
         record=record,
         witness=witness,
@@ -165,7 +168,7 @@ def follow(before: Host, view: View, now: float) -> Host:
         standing=standing,
         kept_up_at=kept_up_at,
         has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
-        predecessor=_find_predecessor(before.predecessor, record, view.reports),
+        predecessor=_find_predecessor(predecessor, record, view.reports),
         missed_at=missed_at,
         alone_since=None if is_heard_by_all else before.alone_since or record.position,
     )
@@ -238,13 +241,15 @@ def _find_predecessor(before: str, record: Record, reports: Mapping[str, HostRep
     return "" if before in reports and reports[before].record.term >= record.term else before
 
 
-def _void_elections(record: Record, view: View, returned: list[Record]) -> Record:
+def _void_elections(record: Record, view: View, returned: list[str]) -> Record:
     """Return the record of a master whose term has passed those that it voids, so that all hosts learn of that.
 
-    returned: the records of the hosts that were cut off until now. Any other has got the VIPs from this one.
+    returned: the hosts that were cut off until now. Any other that is the primary has got the VIPs from this one. But a
+    third host may hear of an election first, and pass it on.
     """
     is_serving = record.primary == HERE and view.is_master and view.role.role is Role.CLAIMS
-    for other in returned if is_serving and not view.role.is_read_only else ():
+    others = [one.record for name, one in view.reports.items() if name in returned or one.record.primary != HERE]
+    for other in others if is_serving and not view.role.is_read_only else ():
         if voids(record, other) and other.lineage is not None:
             record = record._replace(term=other.term + 1, rejected=record.rejected | {other.lineage.name})
     return record

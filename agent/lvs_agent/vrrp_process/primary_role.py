@@ -29,6 +29,7 @@ from ..succession import (
     has_written_since,
     is_of_master,
     may_be_split,
+    voids,
 )
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
@@ -55,7 +56,7 @@ REPORT_LIFETIME = 3.0
 
 
 class PrimaryRole:
-    """`apply` passes the tracking of one virtual router to its state machine again. The owner sets `is_linked`."""
+    """`apply` passes the tracking of one virtual router to its state machine again. The owner sets `list_peers`."""
 
     def __init__(
         self,
@@ -68,15 +69,15 @@ class PrimaryRole:
     ) -> None:
         self._send = send
         self._loop, self._routers, self._tracking, self._arbiter, self._apply = loop, routers, tracking, arbiter, apply
-        self.is_linked: Callable[[], bool] = bool
+        self.list_peers: Callable[[], tuple[str, ...]] = tuple
         self.former_states: Mapping[str, str] = {}
         """Those that the previous process has reported."""
         self._hosts: dict[str, Host] = {}
         self._by_checks: dict[frozenset[tuple[str, str]], Host] = {}
         """The last state for each set of tracked objects, from which an instance with a new VIP continues."""
         self._published: Mapping[str, HostReport] = {}
-        self._told: dict[str, tuple[Mapping[str, HostReport], float]] = {}
-        """By linked host: its reports by instance, and when they arrived."""
+        self._told: dict[str, tuple[messages.PeerPrimaries, float]] = {}
+        """By linked host: its last message, and when that arrived."""
         self._records: Mapping[str, Record] = {}
         self._masters_records: dict[str, Mapping[str, Record]] = {}
         """Those of the services with one_primary: the checker's, and the last ones of each linked master."""
@@ -94,8 +95,8 @@ class PrimaryRole:
 
     def on_peer(self, message: messages.PeerPrimaries) -> None:
         """Take what a linked host knows."""
-        before, _heard_at = self._told.get(message.peer, ({}, 0.0))
-        self._told[message.peer] = (message.reports, self._loop.now())
+        before = self._told[message.peer][0].reports if message.peer in self._told else {}
+        self._told[message.peer] = (message, self._loop.now())
         if message.reports != before:
             for name in [name for name in self._hosts if name in self._routers]:
                 self._apply(self._routers[name])
@@ -113,11 +114,11 @@ class PrimaryRole:
         Nor must one that may have elected a server without clients, while the writes go on here.
         """
         before, self._records = self._precedences, records
-        are_heard = [self._loop.now() <= at + REPORT_LIFETIME for _reports, at in self._told.values()]
+        are_heard = [peer in self._list_heard() for peer in self.list_peers()]
         self._alone_since = {
             service: self._alone_since.get(service, record)
             for service, record in records.items()
-            if may_be_split(record, are_heard) and self.is_linked()
+            if may_be_split(record, are_heard)
         }
         self._precedences = set(filter(None, map(self._find_precedence, records)))
         if self._precedences != before:
@@ -126,12 +127,20 @@ class PrimaryRole:
 
     def _find_precedence(self, service: str) -> Reason | None:
         record = self._records[service]
-        others = [told[service] for told in self._masters_records.values() if service in told]
+        masters = (self._masters_records.get(peer, {}).get(service) for peer in self.list_peers())
+        opinions = (told.opinions.get(service) for told in self._list_heard().values())
+        has_replaced = any(has_deposed(record, one) or has_outrun(record, one) for one in masters if one is not None)
+        # A director that has just lost the VIPs could preempt before it has given up its election.
+        has_voided = any(voids(record, one.record) for one in opinions if one is not None)
         return primary_host.choose_precedence(
             record,
-            has_deposed=any(has_deposed(record, other) or has_outrun(record, other) for other in others),
+            has_deposed=has_replaced or has_voided,
             has_written=has_written_since(record, self._alone_since.get(service, record).position),
         )
+
+    def _list_heard(self) -> dict[str, messages.PeerPrimaries]:
+        now, peers = self._loop.now(), self.list_peers()
+        return {peer: told for peer, (told, at) in self._told.items() if peer in peers and now < at + REPORT_LIFETIME}
 
     def on_master(self, name: str) -> None:
         """Record the election at once, because the former primary may return at any time."""
@@ -181,7 +190,7 @@ class PrimaryRole:
             self._arbiter.add(name, Reason.READ_ONLY)
         else:
             self._arbiter.remove(name, Reason.READ_ONLY)
-        own = self._hosts[name].precedence if name in self._hosts and self.is_linked() else None
+        own = self._hosts[name].precedence if name in self._hosts else None
         precedence = next((reason for reason in PRECEDENCES if reason is own or reason in self._precedences), None)
         gives_lease = precedence is Reason.UNHEARD_WRITES and Reason.SERVES_LESS in self._arbiter.list_reasons(name)
         held = precedence if self._is_master(router) and not gives_lease else None
@@ -243,6 +252,7 @@ class PrimaryRole:
     def _review(self, now: float) -> None:
         """Standings and reasons also depend on the time and on the state."""
         self._is_reviewing = False
+        self.on_records(self._records)
         self._trusted = {
             name for name in self._trusted & self._routers.keys() if Reason.TAKEOVER in self._arbiter.list_reasons(name)
         }
@@ -297,12 +307,9 @@ class PrimaryRole:
             role,
             is_master,
             router.heard_at if has_working_master and _hears_master(router, now) else -math.inf,
-            {
-                peer: told[name]
-                for peer, (told, at) in self._told.items()
-                if name in told and now < at + REPORT_LIFETIME
-            },
-            self.is_linked(),
+            {peer: told.reports[name] for peer, told in self._list_heard().items() if name in told.reports},
+            bool(self.list_peers()),
+            [peer for peer in self.list_peers() if peer not in self._told or name in self._told[peer][0].reports],
         )
 
     def _is_master(self, router: VirtualRouter) -> bool:

@@ -127,7 +127,7 @@ class Routers:
         self.primary_role = PrimaryRole(
             loop, self.routers, self.tracking, self.arbiter, self._apply_tracking, send_to_parent
         )
-        self.primary_role.is_linked = lambda: bool(self.plan.process.peer_wait)
+        self.primary_role.list_peers = lambda: self.plan.process.peers
         self.link_reasons = LinkReasons(loop, self.routers, self.arbiter, self.returning, self.advertise)
         self.mastership = Mastership(
             loop,
@@ -525,10 +525,18 @@ class Routers:
                 self._apply_tracking(router)
         self.units.on_verdicts()
 
-    def announce(self, name: str) -> None:
-        """Send gratuitous ARPs on request, if the router is MASTER."""
+    def announce(self, name: str, *, has_waited: bool = False) -> None:
+        """Send gratuitous ARPs on request, if the router is MASTER.
+
+        One whose new primary has no writes first awaits the advert of a former master, whose clients it must not draw.
+        """
         router = self.routers.get(name)
-        if router is not None and router.machine.state is State.MASTER:
+        if router is None or router.machine.state is not State.MASTER:
+            return
+        if Reason.UNUSED_ELECTION in self.arbiter.list_reasons(name) and not has_waited:
+            due = self.loop.now() + 2 * router.machine.settings.advert_int
+            self.loop.wake(("announce", name), due, lambda _now: self.announce(name, has_waited=True))
+        else:
             log.info("(%s) announces its addresses again", name)
             router.announce()
 

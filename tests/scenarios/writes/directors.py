@@ -27,7 +27,7 @@ class Agents(contextlib.ExitStack):
     def __init__(self, world, *, is_floating):
         super().__init__()
         self.world = world
-        self.databases = self.enter_context(start(is_floating=is_floating, is_started=False))
+        self.databases = self.enter_context(start(is_floating=is_floating, is_started=False, count=world.history.count))
         self.site = self.databases.site
         for own, director in enumerate(self.site.directors):
             director.run_check = lambda check, own=own: (0.01, self._ask(own, check))
@@ -83,6 +83,9 @@ class Elections(contextlib.ExitStack):
     def list_running(self):
         return [(index, node) for index, node in enumerate(self.nodes) if node.state is not None]
 
+    def list_peers(self, node):
+        return [index for index, other in enumerate(self.nodes) if other is not node]
+
     def list_heard(self, node):
         return {index: message for index, (message, at) in node.heard.items() if self.world.now < at + REPORT_LIFETIME}
 
@@ -127,11 +130,14 @@ class Service(Elections):
             if succession.is_of_master(told.record, node.masters.get(index), is_master=told.is_master)
         }
         record = node.state.record
-        is_split = succession.may_be_split(record, [index in self.list_heard(node) for index in node.heard])
+        heard = self.list_heard(node)
+        is_split = succession.may_be_split(record, [index in heard for index in self.list_peers(node)])
+        has_voided = any(succession.voids(record, one.record) for one in heard.values())
         node.alone_since = (node.alone_since or record.position) if is_split else None
         precedence = primary_host.choose_precedence(
             record,
-            has_deposed=any(
+            has_deposed=has_voided
+            or any(
                 succession.has_deposed(record, one) or succession.has_outrun(record, one)
                 for one in node.masters.values()
             ),
@@ -205,7 +211,8 @@ class FloatingIp(Elections):
             lineage=outcome.lineage,
         )
         reports = {str(other): report for other, report in self.list_heard(node).items()}
-        view = primary_host.View(role, node.is_master, node.advert_at, reports, is_linked=True)
+        peers = list(map(str, self.list_peers(node)))
+        view = primary_host.View(role, node.is_master, node.advert_at, reports, is_linked=True, peers=peers)
         node.state = primary_host.follow(node.state, view, now)
         if node.is_master and self.is_able(node):
             node.state = primary_host.confirm(node.state, view, now, is_chosen=node is self.trusted)
