@@ -51,6 +51,8 @@ class Config:
     """The value for the file's @ID lines, if one was given."""
     inputs: Mapping[str, str] = field(default_factory=dict, compare=False)
     """All files and folders that were read, as prepared_table asks about them."""
+    patterns: Sequence[str] = field(default=(), compare=False)
+    """The includes with wildcards."""
 
     @classmethod
     def unreadable(cls, file: str, refusal: str) -> Config:
@@ -143,7 +145,8 @@ def _load(
     try:
         text = files_io.read_text(path)
         inputs: dict[str, str] = {}
-        note = partial(_record_input, inputs)
+        patterns: list[str] = []
+        note = partial(_record_input, inputs, patterns)
         note("file", os.path.abspath(path), text)
         reading = files_io.read_file(path, config_id=config_id, cache=cache, text=text, noted=note, is_own=is_own)
     except OSError as error:
@@ -162,13 +165,17 @@ def _load(
         except Exception as error:  # noqa: BLE001 - any exception would end a child at every start
             findings.append(_plan_failure(path, text, config_id, error))
     digest = hashlib.sha256(octets(text)).hexdigest()
-    config = Config(path, document, tuple(findings), digest, config_id=config_id, inputs=inputs)
+    config = Config(path, document, tuple(findings), digest, config_id=config_id, inputs=inputs, patterns=patterns)
     return config if config.starts_something else config.strictly()
 
 
-def _record_input(inputs: dict[str, str], kind: str, path: str, content: str | Sequence[str] | None) -> None:
-    """Note what was read, for the next start."""
-    if kind == "folder":
+def _record_input(
+    inputs: dict[str, str], patterns: list[str], kind: str, path: str, content: str | Sequence[str] | None
+) -> None:
+    """Note what was read, for the next start and to find edits."""
+    if kind == "glob":
+        patterns.append(path)
+    elif kind == "folder":
         inputs[f"{prepared_table.FOLDER}{path}"] = "" if content is None else prepared_table.listing(content)
     elif kind == "file":
         inputs[f"{prepared_table.FILE}{path}"] = prepared_table.digest(

@@ -22,7 +22,7 @@ import time
 from typing import TYPE_CHECKING, Callable
 
 from .. import KEEPALIVED, __version__
-from ..config import prepared_table_io
+from ..config import edits_io, prepared_table_io
 from ..config.revision_io import read_revision
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile, find_standby_path
@@ -488,6 +488,8 @@ class Parent:
         if not os.path.exists(logging.__file__):
             text = f"the library of the running Python, {os.path.dirname(logging.__path__[0])}, has been removed"
             problems.append(make_finding("python-replaced", "", text))
+        if not self.last_refusal:  # that problem says so already
+            problems += edits_io.list_problems(self.config)
         problems += self.mastership_requests.list_problems()
         problems += self._primaries.list_problems()
         problems += self._tables.list_problems()

@@ -9,13 +9,17 @@ token of the change, so that a play that has ended cannot confirm the change of 
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import json
+import os
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..director_files import file_io
 from ..host.detach import is_locked
+from ..paths import INSTALL_LOCK
 from . import guard_states, undo
 from .standing import DirectorStanding, Hold
 
@@ -74,6 +78,15 @@ def read_state() -> dict[str, Any]:
 def is_guarded() -> bool:
     """Whether a guard is running."""
     return is_locked(LOCK)
+
+
+@contextlib.contextmanager
+def lock_install() -> Iterator[None]:
+    """Show the agent that a change without a guard is under way, so that it does not take the file for an edit."""
+    os.makedirs(os.path.dirname(INSTALL_LOCK), mode=0o700, exist_ok=True)
+    with open(INSTALL_LOCK, "wb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
 
 
 def is_pending() -> bool:

@@ -30,7 +30,8 @@ if TYPE_CHECKING:
 
 Noted = Callable[[str, str, object], None]
 """Called for everything that an include reads: ("file", path, its text or None), ("folder", path, its names or None)
-where wildcards are in the last part of a pattern, and ("pattern", path, None) where they are in an earlier one."""
+where wildcards are in the last part of a pattern, and ("pattern", path, None) where they are in an earlier one.
+Either comes with ("glob", pattern, None)."""
 _MAX_FILE_SIZE = 32 << 20
 _CHUNK_SIZE = 1 << 20  # read in parts of this size, so that a small file needs little memory
 
@@ -99,6 +100,7 @@ class Opener:
             wild = glob.has_magic(alternative)
             if wild:
                 where = os.path.dirname(path)
+                self._noted("glob", path, None)
                 self._noted(*(("pattern", path, None) if glob.has_magic(where) else ("folder", where, _names(where))))
             matches = sorted(glob.glob(path)) if wild else [path]
             missing = not matches or (not wild and not os.path.exists(path))

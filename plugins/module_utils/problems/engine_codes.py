@@ -78,6 +78,13 @@ CODES = (
         "correct what `lvs-agent check FILE` reports, and reload",
     ),
     Code(
+        "not-reloaded",
+        WARNING,
+        Source.AGENT,
+        "The file on disk, or one that it includes, differs from what runs. A reload or a boot would load it.",
+        "undo the edit, or run lvs.cluster.site; to keep it on a host without plays, run `lvs-agent reload`",
+    ),
+    Code(
         "state-damaged",
         WARNING,
         Source.AGENT,

@@ -198,7 +198,8 @@ def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:
     if task.options["state"] == "previous":
         undo.log_revert("another director rejected it" if change.discard else "a rollback was requested")
     if request.watch is None:
-        install_io.install(change.wanted)
+        with state_io.lock_install():
+            install_io.install(change.wanted)
         change.save()
     else:
         rejection = run_guard(task, change, request.watch)

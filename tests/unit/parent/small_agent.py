@@ -48,6 +48,8 @@ class Config:
     errors: bool = False
     rendered: list[str] = field(default_factory=list)
     sha256: str = "0"
+    inputs: dict = field(default_factory=dict)
+    patterns: tuple = ()
 
     def at_reload(self, _served: Config) -> Config:
         return self
