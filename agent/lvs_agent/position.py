@@ -24,6 +24,8 @@ class Position(NamedTuple):
     """As the database prints it."""
     commits: int | None = None
     """PostgreSQL: its next transaction ID. Its log also grows without a write, as by each checkpoint."""
+    version: int = 0
+    """PostgreSQL: that of its catalog, which each major release raises."""
 
     @property
     def total(self) -> int:
@@ -34,6 +36,10 @@ class Position(NamedTuple):
     def writes(self) -> int:
         """A number that each write raises."""
         return self.total if self.commits is None else self.commits
+
+    def is_upgrade_of(self, other: Position) -> bool:
+        """Return whether pg_upgrade has carried on the log and the transaction IDs. After initdb, both begin again."""
+        return self.version > other.version > 0 and self.total > other.total and self.writes >= other.writes
 
     def count_missing(self, *held: Position | None) -> int:
         """Return how much of this position none of these has."""

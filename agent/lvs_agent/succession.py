@@ -70,7 +70,7 @@ class Lineage(NamedTuple):
         PostgreSQL counts on after a fork, so on another timeline only what it has inherited is the owner's. Redis
         also forgets its name while it runs, after an hour without replicas, and then keeps only its offset.
         """
-        if position is None or self.position is None:
+        if position is None or self.position is None or self.position.is_upgrade_of(position):
             return 0
         if self.parent == "" and self.inherited is None:
             return 0 if self.is_durable else max(0, position.total - self.position.total)

@@ -95,4 +95,4 @@ def _load_position(document: Any) -> Position | None:
         return None
     counters = ((str(stream), int(count)) for stream, count in dict(document["counters"]).items())
     position, commits = make_position(counters, str(document["unit"]), str(document["text"])), document.get("commits")
-    return position._replace(commits=None if commits is None else int(commits))
+    return position._replace(commits=None if commits is None else int(commits), version=int(document.get("version", 0)))

@@ -15,5 +15,4 @@ minor_changes:
 breaking_changes:
   - one_primary - ``lvs-agent takeover`` makes a host's writable database the primary even beside a working master. If a script of yours runs it, let the
     script first make sure that the host is not in FAULT. The plays do so.
-  - one_primary - After a restore of the primary to an earlier time, run ``lvs-agent elect`` or ``lvs-agent takeover``. After ``pg_upgrade``, do so if
-    clients are to be served before all standbys are upgraded.
+  - one_primary - After a restore of the primary to an earlier time, run ``lvs-agent elect`` or ``lvs-agent takeover``.

@@ -157,7 +157,21 @@ def test_a_mysql_that_only_begins_its_gtids_again_keeps_its_clients(kind, is_flo
 
 
 @both_ways
-def test_pg_upgrade_ends_with_clients_served(is_floating):
+@pytest.mark.parametrize(("version", "keeps_data"), [(18, True), (18, False), (15, False)])
+def test_only_pg_upgrade_serves_another_system_before_its_standby_is_rebuilt(is_floating, version, keeps_data):
+    with begin("PostgreSQL", is_floating) as world:
+        play(world, ("stop", 1, 1), ("stop", 2, 20))
+        first = world.databases[0]
+        log = first.log
+        first.create()
+        first.version = version
+        first.log[:0] = log if keeps_data else [entry._replace(row=None) for entry in log]
+        world.run(3)
+        assert play(world) == (1 if keeps_data else None)
+
+
+@both_ways
+def test_a_new_system_is_served_when_its_standby_is_rebuilt(is_floating):
     with begin("PostgreSQL", is_floating) as world:
         play(world, ("stop", 1, 1), ("stop", 2, 20))
         first, second = world.databases

@@ -358,12 +358,12 @@ class Site:
         self.group.rebuild(host)
 
     def _cause_upgrade(self) -> None:
-        """The standby is stopped with the primary, and is rebuilt when that has run for a while."""
+        """The standby is stopped with the primary, and the clients must not wait until it is rebuilt."""
         (standby,) = self.group.list_others(self.group.primary)
         self.group.stop(self.group.primary)
         self.group.stop(standby)
         self.group.upgrade(self.group.primary)
-        time.sleep(AGE)
+        self._await_writes()
         shutil.rmtree(self.group.folder / standby.name)
         self.group.join(standby)
         self.group.await_replicas()

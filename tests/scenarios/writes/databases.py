@@ -104,6 +104,8 @@ class Database:
 
 
 class Postgresql(Database):
+    version = 15
+
     def create(self):
         super().create()
         self.system, self.timeline, self.replayed = str(next(_numbers)), 1, None
@@ -149,7 +151,7 @@ class Postgresql(Database):
         name, position = f"{self.system}/{self.timeline}", locate(self.system, len(self.log))
         if self.source:
             return NO_ROW._replace(lineage=Lineage(sources=(name,), position=position))
-        position = position._replace(commits=len(self.rows))
+        position = position._replace(commits=len(self.rows), version=self.version)
         inherited = None if self.replayed is None else locate(self.system, self.replayed)
         lineage = Lineage(name, system=self.system, timeline=self.timeline, position=position, inherited=inherited)
         return pass_check(lineage)

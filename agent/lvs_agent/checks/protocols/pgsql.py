@@ -120,8 +120,8 @@ ROLE_QUERY = (
     " then concat_ws(' ', 'standby', to_hex((pg_control_checkpoint()).timeline_id),"
     " greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()))"
     " else concat_ws(' ', 'primary', left(pg_walfile_name(pg_current_wal_lsn()), 8),"
-    " pg_current_wal_flush_lsn(), pg_last_wal_replay_lsn(), txid_snapshot_xmax(txid_current_snapshot()))"
-    " end) from pg_control_system()"
+    " pg_current_wal_flush_lsn(), pg_last_wal_replay_lsn(), txid_snapshot_xmax(txid_current_snapshot()),"
+    " catalog_version_no) end) from pg_control_system()"
 )
 """A read-only account or database of the check says nothing about the server. The name of the present WAL file begins
 with the timeline, which the control file gets only at the next checkpoint. A standby gets only what is flushed, and
@@ -130,7 +130,9 @@ uses up no transaction ID. No privilege is needed."""
 _READ_ONLY = b"on"
 _LSN = r"[0-9A-F]{1,8}/[0-9A-F]{1,8}"
 _ROLE_ROW = re.compile(
-    rf"(-?\d{{1,20}}) (primary|standby) ([0-9A-Fa-f]{{1,8}})(?: ({_LSN}))?(?: ({_LSN}))?(?: (\d{{1,20}}))?", re.ASCII
+    rf"(-?\d{{1,20}}) (primary|standby) ([0-9A-Fa-f]{{1,8}})(?: ({_LSN}))?(?: ({_LSN}))?"
+    r"(?: (\d{1,20})(?: (\d{1,10}))?)?",
+    re.ASCII,
 )
 _GIVES_ROW = Outcome(True, "the query gives a row")
 
@@ -343,7 +345,7 @@ def _add_role(outcome: Outcome, value: bytes) -> Outcome:
     if not outcome.ok:
         return outcome._replace(lineage=Lineage(sources=(name,), position=position))
     if position is not None and match[6] is not None:
-        position = position._replace(commits=int(match[6]))
+        position = position._replace(commits=int(match[6]), version=int(match[7] or 0))
     lineage = Lineage(name, system=system, timeline=timeline, position=position, inherited=replayed)
     return outcome._replace(lineage=lineage)
 
