@@ -201,8 +201,10 @@ def _backup_fault_raised(router: Router, event: FaultRaised, now: float) -> Step
     return router, (Notify(Notice.FAULT, router.priority),)
 
 
-def _backup_priority(router: Router, event: PriorityChanged, _now: float) -> Step:
-    changed = _with_moved_deadline(router, replace(router, priority=event.priority))
+def _backup_priority(router: Router, event: PriorityChanged, now: float) -> Step:
+    changed = replace(router, priority=event.priority)
+    if router.deadline is None or now < router.deadline:  # a timer that has run out does not begin again
+        changed = _with_moved_deadline(router, changed)
     return changed, (Notify(Notice.PRIORITY, event.priority),)
 
 

@@ -19,6 +19,8 @@ MAX_LEASE = TAKEOVER - 1
 """The highest priority by a lease, so that an operator's takeover wins."""
 READ_ONLY_PRIORITY = 3
 """No other reason gives this priority, so a backup knows by it that the master's database is read-only."""
+DEAF_PRIORITY = 6
+"""Below that of any sound master, but above those of a failing one and the signals of handover.py."""
 
 
 class Reason(enum.Enum):
@@ -44,6 +46,7 @@ class Reason(enum.Enum):
     LATER_ELECTION = "later-election"
     UNHEARD_WRITES = "unheard-writes"
     UNUSED_ELECTION = "unused-election"
+    HEARS_NOBODY = "hears-nobody"
     PREEMPT_DELAY = "preempt-delay"
 
 
@@ -199,6 +202,7 @@ RULES: Mapping[Reason, Rule] = {
     Reason.UNUSED_ELECTION: Rule(
         "a former master has not heard of the new primary, which has no writes yet", MAX_LEASE - 3
     ),
+    Reason.HEARS_NOBODY: Rule("it has heard nobody since it started or its link returned", DEAF_PRIORITY),
     Reason.PREEMPT_DELAY: Rule("it waits for preempt_delay, or for the master's first advert", is_planned=True),
 }
 """In their order. The lease (SERVES_MORE) comes before some faults because it is granted in view of them, by a director
@@ -229,6 +233,8 @@ def decide(tracked: int, reasons: Collection[Reason], leased: int = 0, fitness: 
             counted.append(reason)
             if rule.overrides:
                 break
+    if Reason.HEARS_NOBODY in counted and not set(PRECEDENCES).isdisjoint(counted):
+        counted.remove(Reason.HEARS_NOBODY)  # where the writes are matters more
     own = leased if Reason.SERVES_MORE in counted else tracked if set(PRECEDENCES).isdisjoint(counted) else MAX_LEASE
     planned, offer, declines = None, Offer.NONE, _DECLINES[fitness]
     for reason in counted:

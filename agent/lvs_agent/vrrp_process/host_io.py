@@ -14,6 +14,7 @@ from ..ipc import memory_io
 from ..link.netlink_io import Monitor, Netlink
 from ..vrrp.listener_io import Listener
 from ..vrrp.socket_io import AdvertSocket, Announcer
+from ..vrrp.traffic_io import Traffic
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -32,6 +33,7 @@ class Host:
     listener: Listener
     reply_listener: Listener
     stranger_listener: Listener
+    traffic: Traffic
     scripts: Scripts
     memory: Memory
     clock: Callable[[], float]
@@ -45,4 +47,5 @@ class Host:
         memory = memory_io.open_memory(handover_path, "vrrp")
         listeners = Listener(loop), Listener(loop, only_replies=True), Listener(loop, only_replies=True)
         permits = find_permits(handover_path)
-        return cls(Netlink(), Monitor(), AdvertSocket, Announcer(), *listeners, scripts, memory, time.time, permits)
+        network = AdvertSocket, Announcer(), *listeners, Traffic(loop)
+        return cls(Netlink(), Monitor(), *network, scripts, memory, time.time, permits)

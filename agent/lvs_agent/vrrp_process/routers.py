@@ -45,6 +45,7 @@ from ..vrrp.router import State
 from . import acquisitions, advert_relay, arbiter, carry_over
 from .address_log import log_addresses
 from .continuity import Continuity, list_replacements
+from .deafness import Deafness
 from .floating_units import JOB_TIMEOUT, FloatingUnits
 from .instance import VirtualRouter
 from .kernel_view import KernelView
@@ -123,6 +124,7 @@ class Routers:
             ),
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
+        self.deafness = Deafness(loop, self.routers, self._list_members, self.arbiter, host.traffic)
         self.last_resort = LastResort(self.routers, self.tracking, self.arbiter, self.send_to_parent)
         self.primary_role = PrimaryRole(
             loop, self.routers, self.tracking, self.arbiter, self._apply_tracking, send_to_parent
@@ -337,6 +339,7 @@ class Routers:
 
     def _start(self, new: tuple[str, ...], resume: Mapping[str, str]) -> None:
         """Start these routers, as MASTER where all members of the group were MASTER and still have their addresses."""
+        started = []
         for name in new:
             router = self.routers[name]
             resumable = all(
@@ -349,6 +352,10 @@ class Routers:
             if not resumable and set(new).issuperset(self.members[name]):
                 self.returning.hold(name)
             self._deliver(name, Resume() if resumable else Startup(max(0.0, self.not_before - self.loop.now())))
+            if not resumable:
+                started.append(router)
+        self.deafness.follow_links(self.view.reported)
+        self.deafness.doubt(started)
         self.mastership.regroup()
         self._report()
 
@@ -368,6 +375,7 @@ class Routers:
 
     def _on_link_messages(self) -> None:
         changes = self.view.read()
+        self.deafness.follow_links(self.view.reported)
         self.static_objects.update(self.view.reported, everything=changes.raised or changes.overflow)
         self.sysctls.update(self.view.reported, self.view.reported if changes.overflow else changes.settings)
         if changes.routes:
@@ -582,6 +590,7 @@ class Routers:
         self._deliver(name, event, now)
         if router.machine.preempt_at != preempt_at or Note.ADDRESSES in heard.notes:
             self.continuity.save_soon()
+        self.deafness.on_advert(router, state)
         self.returning.on_advert(name, advert.priority)
         if router.machine.state is State.MASTER:
             self.acquisitions.on_rival(name)
@@ -622,8 +631,10 @@ class Routers:
             self.sockets.read(router)
             self._detect_pause(now)
             group.rehearse({each: self.routers[each].machine for each in self.members[name]}, name, self.loop.now())
-        was_backup = router.machine.state is State.BACKUP
-        self._deliver(name, _EXPIRED)
+        was_backup, now = router.machine.state is State.BACKUP, self.loop.now()
+        if was_backup:
+            self.deafness.before_timer(router, now)
+        self._deliver(name, _EXPIRED, now)
         if was_backup:
             self._serve_masters()
 

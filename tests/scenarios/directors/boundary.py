@@ -44,7 +44,7 @@ from lvs_agent.peers_process import exchange, moves_io, nodes_io, sharing_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, nftables_io, open_files_io, process_start_io, processes_io, title_io
 from lvs_agent.tracker_process import ports_io, responses_io, units_io
-from lvs_agent.vrrp import listener_io, socket_io
+from lvs_agent.vrrp import listener_io, socket_io, traffic_io
 
 from . import kernel, processes, requests, servers, sharing, sockets
 from .processes import running
@@ -310,6 +310,7 @@ def _list_models():
         (socket_io.AdvertSocket, sockets.AdvertSocket),
         (socket_io.Announcer, sockets.Announcer),
         (listener_io.Listener, sockets.ArpListener),
+        (traffic_io.Traffic, sockets.Traffic),
         (runner_io.TASKS, tasks),
         (ports_io.is_open, servers.is_port_open),
         (responses_io.Responses, servers.Responses),

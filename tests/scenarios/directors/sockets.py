@@ -224,3 +224,19 @@ class ArpListener(Descriptor):
             self.kernel.arp_listeners.append(self)
             self._loop.watch(self.fileno(), 1, read)
         return True
+
+
+class Traffic:
+    """Some host sends a frame every tenth of a second, which arrives unless the interface passes nothing."""
+
+    def __init__(self, loop):
+        self._loop, self._director = loop, running.process.director
+
+    def await_frame(self, interface, on_frame):
+        def look(_now):
+            if self._director.is_attached(interface):
+                on_frame()
+            else:
+                self.await_frame(interface, on_frame)
+
+        self._loop.wake((self, interface), self._loop.now() + 0.1, look)

@@ -13,6 +13,7 @@ from .sites import PING_NODE, POOL_NAME, SCRIPT
 
 CHILDREN = ("vrrp", "peers", "checker", "tracker")
 HEALTH_FAULTS = (FailureKind.REFUSED, FailureKind.BAD_RESPONSE, FailureKind.SILENT)
+UNPLUGGED_FOR = (0.1, 0.5, 3.0)
 
 
 def _hold(members, *added):
@@ -129,6 +130,13 @@ def unplug(_run, director, _target):
     director.unplug(FRONT)
     yield
     director.plug(FRONT)
+
+
+def replug(run, director, target):
+    """Its links lose their carrier for a moment or for longer, and then have it but pass nothing."""
+    director.unplug(FRONT)
+    run.cluster.clock.call_later(UNPLUGGED_FOR[target % len(UNPLUGGED_FOR)], director.plug, FRONT)
+    yield from isolate(run, director, target)
 
 
 # the units of `run`
@@ -276,7 +284,9 @@ _COMMON = {
     lose_back_end: 3,
     refuse_service: 3,
     **dict.fromkeys((kill_server, cut_link, block_port, cut_power, kill_child, start_with_service, standby), 2),
-    **dict.fromkeys((follow_vip, remove_ipvs, break_nft, unplug, isolate, stop, pause, freeze_child, restart), 1),
+    **dict.fromkeys(
+        (follow_vip, remove_ipvs, break_nft, unplug, replug, isolate, stop, pause, freeze_child, restart), 1
+    ),
     **dict.fromkeys((add_service, rename, drain, takeover, drop_adverts, drop_all_adverts), 1),
 }
 _BY_FEATURE = {

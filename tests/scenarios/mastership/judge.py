@@ -19,7 +19,7 @@ ROLE_DELAY = 2.0
 """Seconds in which a check of a role fails twice, also in a process that has just started."""
 _FAILING_OPEN = {"fail_health", "fail_all_health", "standby", "cut_link", "restart", *faults.LOSING_ADVERTS}
 """Faults that put no director into FAULT, and stop none."""
-_PARTING = {"isolate", "unplug", "pause", "freeze_child", *faults.LOSING_ADVERTS}
+_PARTING = {"isolate", "unplug", "replug", "pause", "freeze_child", *faults.LOSING_ADVERTS}
 """Faults that silence a host on which the units go on running."""
 
 

@@ -55,6 +55,7 @@ THEMES = (
     Theme(("demote", "lose_path", "takeover", "restart", "kill_child", "drop_all_adverts"), ("role",)),
     Theme((*faults.LOSING_ADVERTS, "cut_power", "isolate", "cut_link", "standby", "stop", "pause", "freeze_child")),
     Theme((*faults.LOSING_ADVERTS, "fail_health", "fail_all_health", "demote", "unplug"), ("health",)),
+    Theme(("replug", "cut_power", "stop", "restart", "standby", "lose_path", "cut_link"), ("nopreempt",)),
     *[Theme(_OF_UNITS, ("run",))] * 2,
 )
 

@@ -260,15 +260,16 @@ def expect_priority(reasons) -> int:
     if Reason.TAKEOVER in reasons:
         return 1 if Reason.STOPPING in reasons else 254
     precedences = {Reason.LATER_ELECTION: 253, Reason.UNHEARD_WRITES: 251, Reason.UNUSED_ELECTION: 250}
-    if reasons & precedences.keys() and reasons <= {*precedences, Reason.SERVES_LESS}:
-        return min(precedences.get(reason, 252) for reason in reasons)
+    if reasons & precedences.keys() and reasons <= {*precedences, Reason.SERVES_LESS, Reason.HEARS_NOBODY}:
+        return min(precedences.get(reason, 252) for reason in reasons - {Reason.HEARS_NOBODY})
     reasons = reasons - precedences.keys()
-    if Reason.SERVES_MORE in reasons and reasons <= {Reason.SERVES_MORE, Reason.SERVES_LESS, Reason.PREEMPT_DELAY}:
+    overridden = {Reason.SERVES_LESS, Reason.HEARS_NOBODY, Reason.PREEMPT_DELAY}
+    if reasons - overridden == {Reason.SERVES_MORE}:
         return 201
     others = reasons - {Reason.SERVES_MORE, Reason.SERVES_LESS}
     if not others:
         return 150
-    raised = {Reason.ACQUIRE_RESTED: 2, Reason.UNIT_RESTED: 2, Reason.READ_ONLY: 3}
+    raised = {Reason.ACQUIRE_RESTED: 2, Reason.UNIT_RESTED: 2, Reason.READ_ONLY: 3, Reason.HEARS_NOBODY: 6}
     return min(raised.get(reason, 1) for reason in others)
 
 
