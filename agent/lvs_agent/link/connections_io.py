@@ -109,7 +109,7 @@ def list_translations(vips: Collection[bytes], *, only_open: bool) -> list[connt
 
     A host that tracks no connections loads no module for this.
     """
-    if not _read_conntrack_setting("count"):
+    if not tracks_flows():
         return []
     flags = netlink.REQUEST | netlink.DUMP
     with netlink_io.open_socket(netlink_io.NETFILTER) as channel:
@@ -120,6 +120,29 @@ def list_translations(vips: Collection[bytes], *, only_open: bool) -> list[connt
             for reply in netlink_io.exchange(channel, netlink.frame(conntrack.GET, flags, 1, body))
         )
         return list({flow.request: flow for flow in parsed if flow is not None}.values())  # one may have both kinds
+
+
+def forget_stale_flows(left: frozenset[bytes], arrived: frozenset[bytes]) -> str:
+    """Delete the UDP flows that the moves of these packed VIPs have outdated; return what failed, or ""."""
+    flags = netlink.REQUEST | netlink.DUMP
+    try:
+        with netlink_io.open_socket(netlink_io.NETFILTER) as channel:
+            dumps = map(conntrack.encode_udp_dump, set(map(wire.find_family, left | arrived)))
+            requests = [
+                request
+                for body in dumps
+                for reply in netlink_io.exchange(channel, netlink.frame(conntrack.GET, flags, 1, body))
+                if (request := conntrack.select_stale(reply.body, left, arrived))
+            ]
+        forget_translations(requests)
+    except OSError as error:
+        return f"the kernel does not list the flows (module nf_conntrack_netlink): {error.strerror}"
+    return ""
+
+
+def tracks_flows() -> bool:
+    """Return whether conntrack has any entry."""
+    return bool(_read_conntrack_setting("count"))
 
 
 def forget_translations(requests: Sequence[bytes]) -> None:

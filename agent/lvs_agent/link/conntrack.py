@@ -1,12 +1,12 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The messages that list and delete the translated flows of conntrack (linux/netfilter/nfnetlink_conntrack.h). Pure."""
+"""The messages that list and delete the flows of conntrack (linux/netfilter/nfnetlink_conntrack.h). Pure."""
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Mapping
-from socket import IPPROTO_TCP
+from collections.abc import Container, Iterator, Mapping
+from socket import IPPROTO_TCP, IPPROTO_UDP
 from typing import NamedTuple
 
 from ..system import netlink
@@ -50,11 +50,40 @@ def encode_dumps(family: int, *, only_tcp: bool) -> Iterator[bytes]:
     A busy firewall has so many others that reading them would stall a move for seconds. Linux leaves out other
     protocols since 5.8, and flows without NAT since 5.15.
     """
-    tcp = netlink.nested(_ORIGINAL, netlink.nested(2, netlink.attribute(1, bytes([IPPROTO_TCP]))))
-    protocol = tcp + netlink.nested(_FILTER, netlink.attribute(1, _BY_PROTOCOL)) if only_tcp else b""
+    protocol = _encode_filter(IPPROTO_TCP) if only_tcp else b""
     for nat in (_DESTINATION_NAT, _SOURCE_NAT):
         status = (netlink.attribute(kind, nat.to_bytes(4, "big")) for kind in (_STATUS, _STATUS_MASK))
         yield b"".join((bytes([family, 0, 0, 0]), protocol, *status))
+
+
+def encode_udp_dump(family: int) -> bytes:
+    """Return the body of the request that lists the UDP flows. Some kernels invert a filter for an IPv6 address."""
+    return bytes([family, 0, 0, 0]) + _encode_filter(IPPROTO_UDP)
+
+
+def _encode_filter(protocol: int) -> bytes:
+    wanted = netlink.nested(_ORIGINAL, netlink.nested(2, netlink.attribute(1, bytes([protocol]))))
+    return wanted + netlink.nested(_FILTER, netlink.attribute(1, _BY_PROTOCOL))
+
+
+def select_stale(body: memoryview, left: Container[bytes], arrived: Container[bytes]) -> bytes | None:
+    """Return the request that deletes an entry of a dump, if it is a UDP flow that a move of its VIP has outdated.
+
+    At a VIP that has arrived, a flow with NAT may be new, or a copy from the former master, so it stays. One without
+    loses nothing, and would keep its sender from a rule of NAT for as long as it sends.
+    """
+    found = netlink.attributes(body[4:])
+    protocol, original = _parse_tuple(found[_ORIGINAL])
+    if protocol != IPPROTO_UDP or not (original.destination in left or original.destination in arrived):
+        return None
+    _protocol, reply = _parse_tuple(found[_REPLY])  # IPVS translates without the flags of NAT
+    has_nat = reply != Ends(original.destination, original.destination_port, original.source, original.source_port)
+    return _encode_deletion(body, found) if original.destination in left or not has_nat else None
+
+
+def _encode_deletion(body: memoryview, found: dict[int, memoryview]) -> bytes:
+    identity = (netlink.attribute(kind, bytes(found[kind])) for kind in (_ID, _ZONE) if kind in found)
+    return b"".join((bytes(body[:4]), netlink.nested(_ORIGINAL, bytes(found[_ORIGINAL])), *identity))
 
 
 def parse_translation(body: memoryview, *, only_open: bool) -> Translation | None:
@@ -68,8 +97,7 @@ def parse_translation(body: memoryview, *, only_open: bool) -> Translation | Non
     if only_open and not state:
         return None
     (protocol, original), (_protocol, reply) = _parse_tuple(found[_ORIGINAL]), _parse_tuple(found[_REPLY])
-    identity = (netlink.attribute(kind, bytes(found[kind])) for kind in (_ID, _ZONE) if kind in found)
-    request = b"".join((bytes(body[:4]), netlink.nested(_ORIGINAL, bytes(found[_ORIGINAL])), *identity))
+    request = _encode_deletion(body, found)
     return Translation(protocol == IPPROTO_TCP, original, reply, state, _read_number(found, _TIMEOUT), request)
 
 

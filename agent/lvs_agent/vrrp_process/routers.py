@@ -60,6 +60,7 @@ from .repairs import Repairs
 from .resets import Resets
 from .returning import Returning
 from .sockets import AdvertSockets
+from .stale_flows import StaleFlows
 from .standings import list_standings
 from .static_objects import StaticObjects
 from .strangers import Strangers
@@ -152,6 +153,7 @@ class Routers:
         self.repairs = Repairs(loop, self.routers, lambda: self.links)
         self.refresh = Refresh(loop, self.routers, host.listener, VirtualRouter.announce)
         self.resets = Resets(self.routers, self._start_job)
+        self.stale_flows = StaleFlows(loop, self._start_job)
         self.relay = advert_relay.AdvertRelay(
             loop,
             advert_relay.Ports(
@@ -682,6 +684,10 @@ class Routers:
             elif after[each].state is State.MASTER:
                 self.primary_role.on_master(each)
                 self.last_resort.on_master(each)
+            if State.MASTER in (before[each].state, after[each].state) and not isinstance(event, Resume):
+                router, is_master = self.routers[each], after[each].state is State.MASTER
+                forget = functools.partial(self.stale_flows.on_moved, router.virtual, is_master=is_master)
+                self.units.after_addresses(router, forget)
             self.overheard.pop(each, None)
             if before[each].state in (State.INIT, State.FAULT):
                 self._announce_source(each, 2, self.loop.now())
@@ -842,6 +848,7 @@ class Routers:
             results = self.acquisitions.take_results(self.scripts.results(), self.scripts.outputs)
             results = self.units.take_results(results, self.scripts.outputs)
             results = self.resets.take_results(results, self.scripts.outputs)
+            results = self.stale_flows.take_results(results, self.scripts.outputs)
             self.tracking.ended(self.filter.ended(results), self.scripts.outputs)
         except EOFError:
             log.error("the helper that runs scripts died; starting another")
@@ -851,5 +858,6 @@ class Routers:
             self.notices.notifier.on_helper_replaced()
             self.filter.revived()
             self.units.on_helper_replaced()
+            self.stale_flows.on_helper_replaced()
             self.scripts.flush()
             self._watch_scripts()
