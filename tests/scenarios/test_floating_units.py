@@ -253,3 +253,23 @@ def test_scripts_are_told_fault_after_the_failed_units_have_stopped():
         cluster.run_until(lambda: "unit-failed" not in d1.peek("vrrp")["instances"]["V"]["priority_reasons"], 600)
         cluster.run(1)
         assert [argv[3] for _time, argv in d1.scripts_run if "INSTANCE" in argv][2:3] == ["BACKUP"]
+
+
+@both_ways
+@pytest.mark.parametrize("lines", [(), ("nopreempt",)], ids=["preempt", "nopreempt"])
+def test_after_a_partition_the_loser_gives_up_the_vip_before_its_units_have_stopped(linked, lines):
+    with HostCluster(*(write(number, RUN, *lines, linked=linked) for number in (1, 2))) as cluster:
+        cluster.run(12)
+        d1, d2 = cluster.directors
+        d2.unit_faults.add("slow")
+        d1.isolated.add("eth0")
+        cluster.run_until(lambda: d2.has_started)
+        d1.isolated.clear()
+        cluster.run(1.2)
+        assert (cluster.list_holders(), read_state(d2), d1.starts) == ([d1], "stopping", 1)
+        cluster.neighbours[VIP] = d2.macs["eth0"]  # a client has asked just before
+        cluster.run(1.6)
+        assert cluster.neighbours[VIP] == d1.macs["eth0"]
+        cluster.run(SLOW_STOP_TIME)
+        assert (cluster.list_holders(), d2.units, d2.list_problems()) == ([d1], (), [])
+        cluster.run_until(lambda: not d1.list_problems(), timeout=30, step=1)

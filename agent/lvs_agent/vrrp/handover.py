@@ -8,6 +8,9 @@ its units. So an offer that nobody takes stops nothing.
 
 The old master speaks by adverts with two reserved priorities, which take no part in the election. If it falls silent,
 it counts as gone after as many intervals as a master would.
+
+After a partition both have the addresses. The winner then responds to "not yet" with the same signal, and the loser
+removes its addresses at once, so that they draw no clients to units that are stopping.
 """
 
 from __future__ import annotations

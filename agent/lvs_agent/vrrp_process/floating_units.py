@@ -54,6 +54,8 @@ UNIT_GRACE, CHECK_GRACE = 3.0, 30.0
 JOB_TIMEOUT = 600.0
 """Seconds for starting or stopping all units. systemd gives each of them 90 by default."""
 STOP_RETRY_INTERVAL = 5.0
+CLAIM_INTERVAL = 1.0
+"""The fewest seconds between two responses to a host that has the addresses too."""
 _SETTINGS = acquisition.Settings(has_verify=False, timeout=math.inf, interval=math.inf, attempts=1)
 _DEMOTIONS = (Reason.UNIT_FAILED, Reason.UNIT_RESTED)
 _SUBJECT, _IDENT = "units", "\0run "
@@ -74,6 +76,7 @@ class _Group:
     since: float = 0.0
     is_silent: bool = True
     """It has not been master, so nobody waits for it."""
+    claimed_at: float = -math.inf
     acquisition: Acquisition = field(default_factory=Acquisition)
     error: str = ""
     """The last failure as master."""
@@ -189,10 +192,27 @@ class FloatingUnits:
         if group is None:
             return False
         silence = router.machine.settings.down_timer_adverts * router.machine.active_adver_interval
+        was_rival = source in group.rivals
         group.rivals = handover.record_advert(group.rivals, source, priority, silence, self._loop.now())
         if priority == handover.RELEASED and group.phase is Phase.WAITING:
             self._advance(group)
+        elif priority == handover.RELEASED and group.phase is Phase.HOLDING and was_rival:
+            for member in group.routers:
+                member.announce()
+        elif priority == handover.STOPPING and group.phase is Phase.HOLDING:
+            self._claim_addresses(group)
+        elif priority == handover.STOPPING and group.phase is Phase.STOPPING:
+            for member in group.routers:
+                member.remove_unwanted()
         return priority in handover.SIGNALS
+
+    def _claim_addresses(self, group: _Group) -> None:
+        """Tell the loser of a partition that this host serves, and win back the clients that it has answered."""
+        if self._loop.now() >= group.claimed_at + CLAIM_INTERVAL:
+            group.claimed_at = self._loop.now()
+            self._signal(group, handover.STOPPING)
+            for router in group.routers:
+                router.announce()
 
     def after_addresses(self, router: VirtualRouter, call: Callable[[], None]) -> None:
         """Call it when the addresses have followed the router's present state. Without units, that is now."""

@@ -141,12 +141,17 @@ class VirtualRouter:
     def follow_phase(self, phase: Phase | None) -> None:
         """Make up for the effects that `execute` has held back."""
         was_holder, self.phase = self.is_holder, phase
-        while self._unwanted and phase in (None, Phase.STOPPED, Phase.STUCK):
-            self._remove(self._unwanted.pop())
+        if phase in (None, Phase.STOPPED, Phase.STUCK):
+            self.remove_unwanted()
         if self.is_holder and not was_holder:
             settings = self.plan.settings
             self._set(settings.addresses)
             self.execute(Announce(settings.addresses, settings.garp_master_repeat), lambda _notify: None)
+
+    def remove_unwanted(self) -> None:
+        """Remove the addresses that it has kept for its stopping units."""
+        while self._unwanted:
+            self._remove(self._unwanted.pop())
 
     def restore_routes(self, *, untracked: bool = False) -> None:
         """Set the routes and rules that are missing. untracked: also those with no_track."""

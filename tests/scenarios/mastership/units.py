@@ -17,7 +17,7 @@ class UnitHost(Director):
         self.unit_faults = set()
         """broken: they do not start. crashing: they die after LIFETIME. slow: they take SLOW_STOP_TIME to stop."""
         self.units, self.has_started, self.starts = (), False, 0
-        self.unit_violations = []
+        self.unit_violations, self._doubled_start = [], None
 
     def run_script(self, job):
         if job.keyword != "run":
@@ -69,7 +69,10 @@ class UnitHost(Director):
         self._check_units()
 
     def _check_units(self):
-        if self.units and not self.holds(VIP):
+        if self.units and any(other.units and other is not self for other in self.cluster.list_holders()):
+            self._doubled_start = self.starts  # the loser of a partition leaves the VIP to the winner while it stops
+        is_loser = self._doubled_start == self.starts and not self.has_started
+        if self.units and not self.holds(VIP) and not is_loser:
             self.unit_violations.append(f"homeless: {self} runs its units without the VIP at {self.cluster.now:.2f}")
         for other in self.cluster.directors:
             if self.units and other.units and other is not self:
