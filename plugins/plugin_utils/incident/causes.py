@@ -9,7 +9,7 @@ The reason is '' if the logs prove nothing.
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import holders
 from .events import REVERTED
@@ -39,12 +39,21 @@ _PLAIN = {
     "shutdown": "its engine was stopped",
     "held up too long": "it could send no adverts in time: its host was too busy or suspended",
 }
+_INVOLUNTARY = ("advert with", "sync group", "held up too long")
+"""How the reason begins if a master became BACKUP without having offered its addresses."""
+
+
+class _Takeover(NamedTuple):
+    """Why a backup's timer ran out. unheard: the master whose adverts did not arrive, if the logs prove that."""
+
+    reason: str
+    unheard: str = ""
 
 
 def of_state(move: holders.Move, instance: str, index: EventIndex) -> str:
     """The reason why a virtual router changed its state."""
     if move.after == "MASTER" and move.reason in ("down timer expired", ""):
-        return _after_silence(move, instance, index)
+        return _explain_takeover(move, instance, index).reason
     if move.before == "MASTER" and move.reason.startswith("advert with"):
         return _after_advert(move, index)
     if move.reason in _PLAIN:
@@ -82,64 +91,65 @@ def _after_advert(move: holders.Move, index: EventIndex) -> str:
     return f"{move.host} heard another master with {rank}, and stepped down{unknown}"
 
 
-def _after_silence(move: holders.Move, instance: str, index: EventIndex) -> str:
-    """The reason for a takeover after the down interval, in which the backup received no relevant advert."""
+def _explain_takeover(move: holders.Move, instance: str, index: EventIndex) -> _Takeover:
+    """Explain a takeover by a backup's timer. That also runs out after an offer, and after adverts that rank lower."""
     member = index.routers.member(move.host, instance)
     since = move.at - (member.down_interval or 0.0)
-    cause = _after_resignation(move, member.down_interval or 0.0, index) or _after_host_failure(move, since, index)
+    cause = (
+        _after_offer(move, index)
+        or _after_resignation(move, member.down_interval or 0.0, index)
+        or _after_host_failure(move, since, index)
+    )
     if cause:
-        return cause
+        return _Takeover(cause)
     others = index.masters(move.router, since, but=move.host)
     if not others:
         if index.missing:
-            return f"{move.host} heard no master; {_join_names(index.missing)} could not be asked"
+            return _Takeover(f"{move.host} heard no master; {_join_names(index.missing)} could not be asked")
         proved = since >= index.known_since.get(move.router, math.inf)
-        return "nobody was master" if proved else f"{move.host} heard no master"
+        return _Takeover("nobody was master" if proved else f"{move.host} heard no master")
     other = others[0]
     other_member = index.routers.of(move.router).get(other)
     other_instance = other_member.instance if other_member else instance
     request = index.last(other, "mastership-request", other_instance, at=move.at, within=REQUEST_WINDOW)
     if request and request.fields["what"] == "standby":
-        return f"{other} was asked to stand by"
-    if _outranks(member, other_member):
-        return f"it ranks higher than {other}, which was master"
-    return _missing_adverts_reason(other, move, member, index) + _describe_reloads(
-        (other, move.host), since, move.at, index
-    )
+        return _Takeover(f"{other} was asked to stand by")
+    own, theirs = _find_priority(move.host, member, move.at, index), _find_priority(other, other_member, move.at, index)
+    if member.preempt and own is not None and theirs is not None and own > theirs:
+        return _Takeover(f"it ranks higher than {other}, which was master")
+    takeover = _explain_silence(other, move, member, index)
+    return takeover._replace(reason=takeover.reason + _describe_reloads((other, move.host), since, move.at, index))
 
 
 def find_unheard_master(move: holders.Move, instance: str, index: EventIndex) -> tuple[str, float] | None:
     """The master whose adverts did not arrive, and since when. None unless the takeover proves that."""
-    member = index.routers.member(move.host, instance)
-    if move.after != "MASTER" or move.reason != "down timer expired" or member.down_interval is None:
+    down_interval = index.routers.member(move.host, instance).down_interval
+    if move.after != "MASTER" or move.reason != "down timer expired" or down_interval is None:
         return None
-    since = move.at - member.down_interval
-    then = index.masters(move.router, since, but=move.host)
-    others = [host for host in index.masters(move.router, move.at, but=move.host) if host in then]
-    if not others or _outranks(member, index.routers.of(move.router).get(others[0])):
-        return None
-    return others[0], since
+    unheard = _explain_takeover(move, instance, index).unheard
+    return (unheard, move.at - down_interval) if unheard in index.masters(move.router, move.at) else None
 
 
-def _missing_adverts_reason(other: str, move: holders.Move, member: holders.Member, index: EventIndex) -> str:
+def _explain_silence(other: str, move: holders.Move, member: holders.Member, index: EventIndex) -> _Takeover:
     """The reason why the adverts of another master were not received."""
     refused = index.last(move.host, "advert-refused", member.instance, at=move.at, within=60.0)
     if refused:
-        return f"{move.host} refused {other}'s adverts: {refused.fields['reason']}"
+        return _Takeover(f"{move.host} refused {other}'s adverts: {refused.fields['reason']}")
     late = _blocked_timer(other, move, index)
     if late:
-        return f"{other} sent no adverts in time: its timer fired {late.fields['seconds']} s late"
+        return _Takeover(f"{other} sent no adverts in time: its timer fired {late.fields['seconds']} s late")
     if member.down_interval is None or member.priority is None:  # its file has no such router now
-        return f"it heard no adverts of {other}, which was master, or ranks higher"
+        return _Takeover(f"it heard no adverts of {other}, which was master, or ranks higher")
     since = clock(move.at - member.down_interval)
     evidence = _explain_captures(other, move, member.down_interval, index)
     died = index.last(other, "child-died", at=move.at, within=member.down_interval + 1.0)
     if died:
-        return f"{other} sent no adverts from {since} on: {died.text}"
-    return (
+        return _Takeover(f"{other} sent no adverts from {since} on: {died.text}")
+    reason = (
         f"{other}'s adverts stopped reaching {move.host} at {since}, though {other} was still master;"
         f" {format_duration(member.down_interval)} later {move.host} took over{evidence}"
     )
+    return _Takeover(reason, unheard=other)
 
 
 def _explain_captures(other: str, move: holders.Move, down_interval: float, index: EventIndex) -> str:
@@ -167,6 +177,27 @@ def _describe_reloads(hosts: tuple[str, ...], since: float, at: float, index: Ev
     return "".join([*(f". {one.host} had reloaded its file at {clock(one.at)}" for one in reloads if one), *reverts])
 
 
+def _after_offer(move: holders.Move, index: EventIndex) -> str:
+    """The master offered its addresses. It stays master until it hears its successor, so it logs its reason later."""
+    for span in index.ended(move.router, move.at - index.doubt(*index.clocks), move.at + CAUSE_WINDOW, but=move.host):
+        for left in _list_last_moves(span, index):
+            if left.after != "BACKUP" or not left.reason or left.reason.startswith(_INVOLUNTARY):
+                continue
+            if left.reason == "standby":
+                return f"{span.host} was asked to stand by"
+            return f"{span.host} gave way: {_PLAIN.get(left.reason, left.reason)}"
+    return ""
+
+
+def _list_last_moves(span: holders.Span, index: EventIndex) -> list[holders.Move]:
+    """The changes of state with which a mastership has ended."""
+    end = span.end or 0.0
+    moves = (
+        holders.move(one, index.routers) for one in index.between(span.host, "vrrp-state", end - 0.001, end + 0.001)
+    )
+    return [one for one in moves if one.router == span.router]
+
+
 def _after_resignation(move: holders.Move, down_interval: float, index: EventIndex) -> str:
     """The master before it left by itself: in FAULT, or at a stop. A dead link loses its last advert, of priority 0."""
     slack = index.doubt(move.host)
@@ -174,9 +205,8 @@ def _after_resignation(move: holders.Move, down_interval: float, index: EventInd
         move.router, move.at - max(RESIGNATION_WINDOW, down_interval) - slack, move.at + slack, but=move.host
     ):
         end = span.end or 0.0
-        for one in index.between(span.host, "vrrp-state", end - 0.001, end + 0.001):
-            left = holders.move(one, index.routers)
-            if left.router != move.router or left.after not in ("FAULT", "INIT"):
+        for left in _list_last_moves(span, index):
+            if left.after not in ("FAULT", "INIT"):
                 continue
             if left.reason.startswith(KILLED):
                 return f"{span.host} stopped being master at {clock(end)}: {left.reason}"
@@ -201,10 +231,16 @@ def _after_host_failure(move: holders.Move, since: float, index: EventIndex) -> 
     return ""
 
 
-def _outranks(member: holders.Member, other: holders.Member | None) -> bool:
-    if other is None or member.priority is None or other.priority is None:
-        return False
-    return member.preempt and member.priority > other.priority
+def _find_priority(host: str, member: holders.Member | None, at: float, index: EventIndex) -> int | None:
+    """The priority of a host at that time: the last one in the log of its engine's run, else that of its file."""
+    if member is None:
+        return None
+    change = index.last(host, "vrrp-priority", member.instance, at=at, within=math.inf)
+    if change is None:
+        return member.priority
+    later = index.between(host, "vrrp-state", change.at + CAUSE_WINDOW, at)
+    has_restarted = any(one.fields.get("from") == "INIT" for one in later)
+    return member.priority if has_restarted else int(change.fields["to"])
 
 
 def _blocked_timer(host: str, move: holders.Move, index: EventIndex) -> Event | None:

@@ -22,6 +22,7 @@ _SUBJECTS: Mapping[str, tuple[str, ...]] = {
     "advert-refused": ("vrrp_instance",),
     "timer-late": ("vrrp_instance",),
     "mastership-request": ("vrrp_instance",),
+    "vrrp-priority": ("vrrp_instance",),
     "script": ("name",),
     "start": (),
     "kernel": (),

@@ -1,17 +1,20 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the times in which a director had a real server down; pure."""
+"""Finds the times in which clients were not served, or a director had a real server down; pure."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
+
+from . import holders
 
 if TYPE_CHECKING:
     from .event_index import EventIndex
     from .events import Event
-    from .report_types import Outage, OutageSum
+    from .report_types import Outage, OutageSum, Unserved
 
 _ENDS = {
     "server-up": "up",
@@ -24,6 +27,40 @@ _ENDS = {
 """By the kind of an event, how it ends an outage. An engine that starts does not log the servers that are up."""
 _Open = dict[tuple[str, str], "Outage"]
 """The outages of a host that have not ended, by service and server."""
+
+
+def find_unserved(index: EventIndex) -> list[Unserved]:
+    """The times in which a master reported that the requests to a VIP fail, in order."""
+    periods: list[Unserved] = []
+    lasting: dict[tuple[str, str], Unserved] = {}
+    for event in index.events:
+        at, target = round(event.at, 3), event.fields.get("target", "")
+        if event.kind in ("not-served", "served-again") and (event.host, target) not in lasting:
+            lasting[event.host, target] = {
+                "target": target,
+                "host": event.host,
+                "begin": at if event.kind == "not-served" else None,
+                "end": None,
+                "ended": "",
+                "text": event.fields.get("text", ""),
+            }
+            periods.append(lasting[event.host, target])
+        for key in [key for key in lasting if key[0] == event.host]:
+            if ended := _describe_end(key[1], event, index):
+                lasting.pop(key).update({"end": at, "ended": ended})
+    return periods
+
+
+def _describe_end(target: str, event: Event, index: EventIndex) -> str:
+    """Say how an event of a master ends its report about a target, or return ''. Only a master judges requests."""
+    if event.kind == "served-again" and event.fields.get("target") == target:
+        return "served"
+    if event.kind == "vrrp-state":
+        move = holders.move(event, index.routers)
+        vips = index.addresses.find(event.host, move.router, event.at).addresses
+        has_target = any(re.search(rf"(?:^|[ \[]){re.escape(vip)}[:\]]\d*(?::\d+)?$", target) for vip in vips)
+        return "no longer master" if move.before == "MASTER" and has_target else ""
+    return "engine ended" if event.kind in ("stopped", "start") else ""
 
 
 def find_outages(index: EventIndex) -> list[Outage]:

@@ -18,7 +18,7 @@ from . import capture_events, causes, events, holders, kills, packets, reloads, 
 from .addresses import AddressHistory
 from .clocks import Clock
 from .event_index import EventIndex
-from .outages import find_outages, sum_by_server
+from .outages import find_outages, find_unserved, sum_by_server
 from .server_names import collect_names
 from .summary import summary
 
@@ -116,7 +116,7 @@ def report(
     table, less = rows.rows(index)
     spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
     anomalies = holders.find_anomalies(spans, since, until, doubt, index.known_since)
-    outages, missed = find_outages(index), _list_missed_adverts(index)
+    unserved, outages, missed = find_unserved(index), find_outages(index), _list_missed_adverts(index)
     masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]
     document: Report = {
@@ -133,6 +133,7 @@ def report(
         "missed": missed[:MAX_SPANS],
         "captures": captured[:MAX_SPANS],
         "adverts": [_advert_run(spell) for spell in spells[:MAX_SPANS]],
+        "unserved": unserved[:MAX_SPANS],
         "outages": outages[:MAX_SPANS],
         "servers": sum_by_server(outages, until)[:MAX_SPANS],
         "names": collect_names(index.events),
@@ -142,6 +143,7 @@ def report(
             "masters": max(0, len(masters) - MAX_SPANS),
             "missed": max(0, len(missed) - MAX_SPANS),
             "odd": max(0, len(anomalies) - MAX_SPANS),
+            "unserved": max(0, len(unserved) - MAX_SPANS),
             "outages": max(0, len(outages) - MAX_SPANS),
             "adverts": max(0, len(spells) - MAX_SPANS),
             "captures": max(0, len(captured) - MAX_SPANS),

@@ -86,6 +86,18 @@ class AdvertRow(TypedDict):
     adverts: int
 
 
+class Unserved(TypedDict):
+    """A time in which a master reported that requests fail. begin and end are None if they are outside the report.
+    ended: `served`, or why this master could tell no more: `no longer master` or `engine ended`."""
+
+    target: str
+    host: str
+    begin: float | None
+    end: float | None
+    ended: str
+    text: str
+
+
 class Outage(TypedDict):
     """A time in which a director had a real server down. end: None if it lasted until the end. ended: how it ended.
     perhaps_removed: the time of a line of keepalived about a removal that may be that of this server."""
@@ -136,6 +148,7 @@ class Report(TypedDict):
     missed: list[MissedAdverts]
     captures: list[CaptureRow]
     adverts: list[AdvertRow]
+    unserved: list[Unserved]
     outages: list[Outage]
     servers: list[OutageSum]
     names: dict[str, str]

@@ -29,24 +29,26 @@ _QUORUM = ("quorum-up", "quorum-down")
 _RANKS: tuple[tuple[str, ...], ...] = (
     (
         *("vrrp-state", "start", "clock", "change", "reloaded", "reload-refused", "child-died", "bug", "stopped"),
-        *("killed", "released", CHANGED),
+        *("killed", "released", CHANGED, "not-served", "served-again"),
     ),
     (
         *_SERVER,
         *("server-removed", "service-removed"),
         *(*_QUORUM, "server-held", "server-free", "sorry-server", "backup-pool", "drain"),
-        *("weight-request", "mastership-request"),
+        *("weight-request", "mastership-request", "server-fails-open", "tracked"),
         *("mastership-request-over", "mastership-request-ended", "segment-finding", "vrrp-addresses-taken"),
         *("advert-refused", "timer-late", "table-repaired", "table-refused"),
     ),
     ("kernel", "unit", "vrrp-priority", "segment-over", "captured"),
 )
-"""The kinds of events by importance. Checks and scripts have no rows of their own, because they are shown as causes."""
+"""The kinds of events by importance. The checks of servers have no rows, because they are shown as causes."""
 _RANK = {kind: rank for rank, kinds in enumerate(_RANKS) for kind in kinds}
 _REPEATED = (40, 4, 3, 1)
 """By rank, the number of events about one subject above which they share one row."""
 _FINDING = re.compile(r"(?:error|warning)\[([a-z0-9-]+)\]: ")
 """The agent's findings about a file contain a code, which `lvs-agent explain` describes."""
+_PASSING = ("is up", "exit status 0")
+"""How the results of tracked checks and scripts begin that need no row."""
 _ROUTINE = ("check", "check-failed-once", "script", "vrrp-group", "server-weight", "child-started")
 
 
@@ -95,6 +97,8 @@ def _mistake(refused: Event, index: EventIndex) -> Event | None:
 
 
 def _rank(one: Event) -> int | None:
+    if one.kind == "tracked" and one.fields.get("what", "").startswith(_PASSING):
+        return None
     if one.kind in _RANK:
         return _RANK[one.kind]
     return 3 if one.level <= WARNING and one.kind not in _ROUTINE else None
@@ -109,6 +113,8 @@ def _subject(one: Event) -> tuple[str, ...]:
         return "quorum", fields.get("virtual_server", "")
     if one.kind == "vrrp-state":
         return one.kind, fields.get("vrrp_instance", "")
+    if one.kind in ("not-served", "tracked"):
+        return one.kind, fields.get("target", ""), fields.get("name", "")
     if one.kind in ("start", "clock", "change", "killed", CHANGED):
         return one.kind, str(one.at)
     if one.kind in ("advert-refused", "timer-late"):

@@ -13,7 +13,7 @@ from .server_names import add_name
 from .times import clock, format_duration
 
 if TYPE_CHECKING:
-    from .report_types import EventRow, Report
+    from .report_types import EventRow, Report, Unserved
 
 _LIMITS = {
     "takeovers": 5,
@@ -23,15 +23,22 @@ _LIMITS = {
     "failures of an engine": 5,
     "changes of addresses": 5,
     "lost quorums": 5,
+    "servers kept although all were down": 5,
+    "failures of tracked checks": 5,
     "removals": 5,
     "drains": 5,
 }
 """The largest number of lines about each topic, so that no topic displaces another."""
+_LEADING = ("lost quorums", "servers kept although all were down")
+"""The topics that tell of a whole service, and so come before the others."""
+_MAX_UNSERVED = 10
 _TOPICS = {
     "killed": "kills",
     **dict.fromkeys(("reload-refused", "child-died", "vrrp-addresses-taken", "table-refused"), "failures of an engine"),
     CHANGED: "changes of addresses",
     "quorum-down": "lost quorums",
+    "server-fails-open": "servers kept although all were down",
+    "tracked": "failures of tracked checks",
     **dict.fromkeys(("server-removed", "service-removed"), "removals"),
     "drain": "drains",
 }
@@ -40,24 +47,31 @@ _NAMING_HOST = ("vrrp-state", "killed", "change")
 
 
 def summary(document: Report) -> list[str]:
-    """What the page begins with: the same that its tables show, in sentences."""
-    lines = [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
-    for one in document["directors"]:
-        if one["asked"] and abs(one["clock"]["offset"]) >= 1:
-            way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
-            length = format_duration(abs(one["clock"]["offset"]))
-            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
+    """What the page begins with: the same that its tables show, in sentences. Outages come first."""
+    unserved = document["unserved"]
+    lines = [_describe_unserved(one) for one in unserved[:_MAX_UNSERVED]]
+    if more := len(unserved[_MAX_UNSERVED:]) + document["left_out"]["unserved"]:
+        lines.append(f"requests were not served {more} more times")
     for odd in document["odd"][:10]:
         holders_text = f"{' and '.join(odd['hosts'])} were both master of" if odd["hosts"] else "nobody was master of"
         length = format_duration(odd["end"] - odd["begin"])
         lines.append(f"{holders_text} {odd['label']} for {length}, from {clock(odd['begin'])} to {clock(odd['end'])}")
     if len(document["odd"]) > 10:
         lines.append(f"that happened {len(document['odd']) + document['left_out']['odd'] - 10} more times")
-    lines += _describe_events(document["events"])
+    lines += _describe_events(document["events"], _LEADING)
+    lines += [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
+    for one in document["directors"]:
+        if one["asked"] and abs(one["clock"]["offset"]) >= 1:
+            way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
+            length = format_duration(abs(one["clock"]["offset"]))
+            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
+    lines += _describe_events(document["events"], [topic for topic in _LIMITS if topic not in _LEADING])
     servers = sorted({add_name(one["server"], document["names"]) for one in document["outages"]})
     if servers:
         server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
         lines.append(f"real servers that were down: {server_list}")
+    if not lines and document["events"]:
+        lines.append("the logs show no outage and no failover in this time; the table has the other events")
     lines = lines or ["nothing happened to an address or a server in this time, as far as the logs show"]
     hosts = sorted({one["host"] for one in document["masters"] if one["assumed"]})
     if hosts:
@@ -68,8 +82,23 @@ def summary(document: Report) -> list[str]:
     return lines
 
 
-def _describe_events(rows: Sequence[EventRow]) -> list[str]:
-    """The first rows of each topic in the order of time, then the number of the others."""
+def _describe_unserved(one: Unserved) -> str:
+    """A master reports a failure only when it has lasted, so the time is that of its report."""
+    host, begin, end = one["host"], one["begin"], one["end"]
+    start = "before this time" if begin is None else f"at {clock(begin)}"
+    if end is None:
+        ending = "its log shows no recovery"
+    elif one["ended"] == "served":
+        ending = f"it was served again at {clock(end)}" + (f", {format_duration(end - begin)} later" if begin else "")
+    else:
+        event = "it stopped being master" if one["ended"] == "no longer master" else "its engine had ended"
+        ending = f"its log shows no recovery until {clock(end)}, when {event}"
+    seen = f": {one['text']}" if one["text"] else ""
+    return f"{one['target']} was not served, as {host} reported {start}{seen}; {ending}"
+
+
+def _describe_events(rows: Sequence[EventRow], topics: Sequence[str]) -> list[str]:
+    """The first rows of each of these topics in the order of time, then the number of the others."""
     by_topic: dict[str, list[EventRow]] = {topic: [] for topic in _LIMITS}
     for row in rows:
         topic = _find_topic(row)
@@ -77,10 +106,10 @@ def _describe_events(rows: Sequence[EventRow]) -> list[str]:
             by_topic[topic].append(row)
     if by_topic["takeovers"]:  # a step back to BACKUP is the other half of a takeover
         by_topic["lost masterships"] = [row for row in by_topic["lost masterships"] if "in BACKUP" not in row["what"]]
-    shown = [row for topic, limit in _LIMITS.items() for row in by_topic[topic][:limit]]
+    shown = [row for topic in topics for row in by_topic[topic][: _LIMITS[topic]]]
     lines = [_describe_row(row) for row in sorted(shown, key=lambda row: row["at"])]
-    for topic, limit in _LIMITS.items():
-        rest = by_topic[topic][limit:]
+    for topic in topics:
+        rest = by_topic[topic][_LIMITS[topic] :]
         if rest:
             lines.append(
                 f"{topic}: {len(rest)} more in the table, the last on {rest[-1]['host']} at {clock(rest[-1]['at'])}"

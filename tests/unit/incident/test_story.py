@@ -315,3 +315,76 @@ def test_a_keepalived_that_stops_is_master_no_more():
         .say(50.0, "Stopped Keepalived v2.2.7", "Keepalived")
     )
     assert [(one["begin"] - BEGIN, one["end"] - BEGIN) for one in build_report(d1=host)["masters"]] == [(1, 50)]
+
+
+TARGET, SEEN = f"TCP {VIP}:80", "2 of 4 requests from 192.0.2.2 failed (HTTP status 502)"
+
+
+def test_an_outage_leads_the_summary():
+    d1 = Host(ahead=40.0).log(50.0, events.DRAIN, SERVER, "drained").log(100.0, events.NOT_SERVED, TARGET, SEEN)
+    d1.log(130.0, events.SERVED_AGAIN, TARGET).log(200.0, events.NOT_SERVED, TARGET, SEEN)
+    incident = build_report({"d3": "No route to host"}, d1=d1, d2=Host())
+    start = f"{TARGET} was not served, as d1 reported at"
+    assert incident["summary"][:2] == [
+        f"{start} {at(100)}: {SEEN}; it was served again at {at(130)}, 30.0 s later",
+        f"{start} {at(200)}: {SEEN}; its log shows no recovery",
+    ]
+    assert [one["kind"] for one in incident["events"]] == ["drain", "not-served", "served-again", "not-served"]
+
+
+@pytest.mark.parametrize(
+    ("vip", "target", "ends"),
+    [(VIP, TARGET, True), (VIP, f"TCP {VIP}0:80", False), ("fd00::8", "UDP [fd00::8]:53", True)],
+)
+def test_a_move_of_its_vip_ends_the_report_of_an_outage_but_proves_no_recovery(vip, target, ends):
+    d1 = state(Host().log(100.0, events.NOT_SERVED, target, SEEN), 150.0, "MASTER", "BACKUP", "standby")
+    d1.router["addresses"] = [vip]
+    ending = f" until {at(150)}, when it stopped being master" if ends else ""
+    assert build_report(d1=d1)["summary"][0].endswith(f"its log shows no recovery{ending}")
+
+
+@pytest.mark.parametrize(
+    ("event", "arguments", "words"),
+    [
+        (events.SERVED_AGAIN, (TARGET,), "was not served, as d1 reported before this time"),
+        (events.QUORUM_DOWN, (SERVICE, 0, 1), "has no quorum"),
+        (events.SERVER_FAILS_OPEN, (SERVER, SERVICE), "no server passes"),
+    ],
+)
+def test_other_signs_of_an_outage_come_before_earlier_events(event, arguments, words):
+    d1 = Host().log(50.0, events.DRAIN, SERVER, "drained").log(100.0, event, *arguments)
+    assert words in build_report(d1=d1)["summary"][0]
+
+
+def test_an_application_that_fails_without_a_failover_is_told():
+    d1 = Host().log(10.0, events.TRACKED, "check", "web", "is up: connected")
+    d1.log(100.0, events.TRACKED, "check", "web", "is down: HTTP status code 503")
+    assert build_report(d1=d1)["summary"] == [f"d1: check web is down: HTTP status code 503 at {at(100)}"]
+
+
+@pytest.mark.parametrize(
+    ("reason", "cause"),
+    [
+        ("standby", "d1 was asked to stand by"),
+        ("check web fails", "d1 gave way: check web fails"),
+        ("handed back", "d1 gave way: the takeover that was asked for is over: it handed the addresses back"),
+    ],
+)
+def test_a_master_that_gives_way_has_lost_no_adverts(reason, cause):
+    d1 = state(Host(priority=150), 100.2, "MASTER", "BACKUP", reason)
+    incident = build_report(d1=d1, d2=state(Host(preempt=False), 100.0, "BACKUP", "MASTER", UP))
+    assert (causes(incident)[0][2], incident["missed"]) == (cause, [])
+
+
+def test_a_master_with_a_lowered_priority_has_lost_no_adverts():
+    d1 = state(Host(priority=150).log(96.0, events.VRRP_PRIORITY, "VI_1", 150, 90), 100.1, "MASTER", "BACKUP", LOST)
+    incident = build_report(d1=d1, d2=state(Host(), 100.0, "BACKUP", "MASTER", UP))
+    assert (causes(incident)[0][2], incident["missed"]) == ("it ranks higher than d1, which was master", [])
+
+
+def test_adverts_that_were_refused_have_arrived():
+    d2 = Host().say(97.0, "(VI_1) discarded an advert from 192.0.2.1: wrong password")
+    incident = build_report(
+        d1=state(Host(priority=150), 10.0, "BACKUP", "MASTER", UP), d2=state(d2, 100.0, "BACKUP", "MASTER", UP)
+    )
+    assert (causes(incident)[-1][2], incident["missed"]) == ("d2 refused d1's adverts: wrong password", [])
