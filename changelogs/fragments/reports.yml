@@ -4,3 +4,5 @@ minor_changes:
 bugfixes:
   - The summary of ``incident`` begins with the outages, and names failed tracked checks. A standby, a master that gives way and a lowered priority
     are no longer reported as lost adverts.
+  - The remedy for failed requests in ``status``, ``doctor`` and ``verify`` follows from the way in which they failed and from the forwarding method.
+    The status names the real server that gives a bad response.

@@ -12,7 +12,6 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import ju
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients, add_agent_view
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, suggest_remedy
 from ansible_collections.lvs.cluster.plugins.module_utils.health import agent_view, host_io
 from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
@@ -213,8 +212,7 @@ class _Survey:
         service = name_service(probe.key) if probe.key else ""
         excuse = judge.find_excuse(add_agent_view(failure.facts, self._view, service, probe.target["service"]))
         if excuse is None:
-            remedy = suggest_remedy(FailureKind.EXPIRED) if failure.facts.symptom.kind is FailureKind.EXPIRED else ""
-            self.findings.append(make_finding(code, name, f"{name}: {failure.text}", remedy))
+            self.findings.append(make_finding(code, name, f"{name}: {failure.text}", failure.remedy))
             return
         reason = f"requests failed, but this director {excuse.text}"
         self.note(_INFERRED, name, reason)

@@ -21,10 +21,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records i
     format_detail,
     read_symptom,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.remedies import OPEN_FIREWALL, choose_remedy
 from ansible_collections.lvs.cluster.plugins.module_utils.health import admission, ruleset
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_neighbour
 
-from ..failure_kind import FailureKind
 from ..ipvs.table import Forward
 from . import clients
 from .record import Failure
@@ -40,6 +40,12 @@ if TYPE_CHECKING:
 
 ENTRY_LIFETIME = 10.0
 """Seconds for which IPVS keeps the entry of a probe after its reset."""
+_METHODS = {Forward.MASQ: "NAT", Forward.TUN: "TUN"}
+
+
+def name_method(server: Destination) -> str:
+    """Return NAT, TUN or DR."""
+    return _METHODS.get(server.forward, "DR")
 
 
 def describe_failure(
@@ -57,11 +63,13 @@ def describe_failure(
     """
     source = result.source.partition("/")[0]
     text = _format_failure(result.sent, result.served, source, result.detail)
+    remedy = choose_remedy(result.outcome, result.symptom, set(map(name_method, pool.servers)))
     if result.outcome == NO_MASTER:
         # Clients prove nothing here: they are served until their router forgets the MAC address.
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
         network = "a network that passes no ARP between the directors"
-        return Failure(text, Facts(NO_MASTER, Symptom(), unseen_filter=network, may_be_disconnected=is_elsewhere))
+        facts = Facts(NO_MASTER, Symptom(), unseen_filter=network, may_be_disconnected=is_elsewhere)
+        return Failure(text, facts, remedy)
     # Requests without an entry were dropped before IPVS, unless it has expired. Then they may have gone to any server.
     may_have_expired = age >= ENTRY_LIFETIME and not _list_probed_servers(probe, new)
     facts = _make_facts(probe, result.outcome, result.symptom, result.detail, is_partial=bool(result.served))._replace(
@@ -69,20 +77,18 @@ def describe_failure(
         servers=tuple(_describe_server(probe, server, links) for server in pool.servers),
     )
     if firewall is None:
-        return Failure(text, facts._replace(unseen_filter="the master's firewall, which cannot be read"))
+        return Failure(text, facts._replace(unseen_filter="the master's firewall, which cannot be read"), remedy)
     if result.served or result.outcome == BAD_RESPONSE:
-        return Failure(text, facts)
+        return Failure(text, facts, remedy)
     packet = _make_packet(probe)
     if table := ruleset.find_dropping_table(firewall, "input", packet):
         is_closed = bool(ruleset.find_dropping_table(firewall, "input", packet._replace(iif="")))
-        return Failure(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed))
+        return Failure(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed), OPEN_FIREWALL)
     if not admission.is_admitted(source, admission.describe_admission(firewall, packet)):
         facts = facts._replace(kept_out_by="the master")
     if probe.is_port_guessed and not facts.has_connected:
         text += "; if clients use another port, write it as client_port in the tracked check"
-    elif result.symptom.kind is FailureKind.UNREACHABLE and {one.forward for one in pool.servers} == {Forward.DR}:
-        text += "; with DR, look whether the servers have the VIP"
-    return Failure(text, facts)
+    return Failure(text, facts, remedy)
 
 
 def describe_server_failure(
@@ -103,7 +109,15 @@ def describe_server_failure(
     if not facts.is_partial:
         tunnels = [server for server in servers if server.forward is Forward.TUN]
         facts = facts._replace(servers=tuple(_describe_server(probe, server, links) for server in tunnels))
-    return Failure(text, facts)
+    methods = set(map(name_method, servers or pool.servers))
+    return Failure(text, facts, choose_remedy(facts.result, facts.symptom, methods, is_direct=True))
+
+
+def add_failing_server(failure: Failure, measurement: Measurement) -> Failure:
+    """Name the server that also fails the master's own request, while others serve it. The facts stay."""
+    others = measurement["sent"] - measurement["served"] - 1
+    more = f", and {others} more failed" if others else ""
+    return failure._replace(text=f"{failure.text}; a request to each server got {format_detail(measurement)}{more}")
 
 
 def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_all: bool) -> Clients:

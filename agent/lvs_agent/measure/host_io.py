@@ -23,7 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.guessed_port im
 
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..ipvs.netlink_io import Ipvs
-from ..ipvs.table import Forward, Tunnel
+from ..ipvs.table import Tunnel
 from . import arrivals_io, clients, failures, streaks
 from .messages import Result
 from .plan import describe_pool, plan_probes
@@ -41,7 +41,6 @@ if TYPE_CHECKING:
 
 LINKS_LIFETIME = 300.0
 """Seconds. Reading the addresses costs more than a round, so before that only a retry does it again."""
-_METHODS = {Forward.MASQ: "NAT", Forward.TUN: "TUN"}
 
 
 class Prober:
@@ -105,7 +104,9 @@ class Prober:
             failure = None
             if result := questions.failed.get(name):
                 failure = failures.describe_failure(probe, pool, result, links, firewall, since_fault, age)
-            if name in at_servers and (failure is None or failure.facts.clients is not Clients.STUCK):
+            if name in at_servers and failure and failure.facts.has_connected:
+                failure = failures.add_failing_server(failure, at_servers[name])
+            elif name in at_servers and (failure is None or failure.facts.clients is not Clients.STUCK):
                 failure = failures.describe_server_failure(probe, pool, at_servers[name], links, since_fault)
             if failure:
                 answers.failures[name] = add_other_port(failure, probe, firewall)
@@ -182,7 +183,7 @@ def add_other_port(failure: Failure, probe: Probe, firewall: Sequence[FirewallTa
 
 def make_path(probe: Probe, server: Destination) -> servers_io.DataPath:
     """Return the way on which IPVS forwards a probe's clients to a server."""
-    method = _METHODS.get(server.forward, "DR")
+    method = failures.name_method(server)
     return servers_io.DataPath(probe.target, server.address, server.port, method, server.tunnel_type is Tunnel.IPIP)
 
 

@@ -42,6 +42,7 @@ class Row(NamedTuple):
     state: State
     text: str
     clients_connect: bool = False
+    remedy: str = ""
 
 
 class Probing(NamedTuple):
@@ -102,8 +103,9 @@ SCHEMA = {
     "symptoms": {_TEXT: _SYMPTOM},
     "verdict": {_TEXT: _ROW},
     "clients_connect": [_TEXT],
+    "remedies": {_TEXT: _TEXT},
 }
-"""Agents of version 1.4 refuse longer rows, so `symptoms` and `clients_connect` stand beside them."""
+"""Agents of version 1.4 refuse longer rows, so `symptoms`, `clients_connect` and `remedies` stand beside them."""
 
 
 def load(fields: dict[str, Any]) -> Probing:
@@ -115,6 +117,8 @@ def load(fields: dict[str, Any]) -> Probing:
         verdict = {
             name: row._replace(clients_connect=name in fields["clients_connect"]) for name, row in verdict.items()
         }
+    if verdict and "remedies" in fields:
+        verdict = {name: row._replace(remedy=fields["remedies"].get(name, "")) for name, row in verdict.items()}
     return Probing(fields.get("number", 0), fields.get("counts"), results, verdict)
 
 
@@ -129,6 +133,8 @@ def dump(message: Probing) -> dict[str, object]:
     if message.verdict is not None:
         fields["verdict"] = {name: (row.state.value, _fit(row.text)) for name, row in message.verdict.items()}
         fields["clients_connect"] = [name for name, row in message.verdict.items() if row.clients_connect]
+        if remedies := [(name, _fit(row.remedy)) for name, row in message.verdict.items() if row.remedy]:
+            fields["remedies"] = dict(remedies[:MAX_PROBES])
     return fields
 
 

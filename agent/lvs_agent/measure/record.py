@@ -28,10 +28,11 @@ most requests is reported although some pass, and although its VIP moves."""
 
 
 class Failure(NamedTuple):
-    """Failed requests in words, and the facts for their judge."""
+    """Failed requests in words, the facts for their judge, and what repairs them."""
 
     text: str
     facts: Facts
+    remedy: str = ""
 
 
 class Questions(NamedTuple):
@@ -75,6 +76,8 @@ class Record(NamedTuple):
     """The excuse is about a page that nobody has named, so nothing shows whether clients fail too."""
     failed_at: float = -math.inf
     served_at: float = -math.inf
+    remedy: str = ""
+    """It counts while the state is FAILED."""
 
 
 def note_served(record: Record, due: float, now: float) -> Record:
@@ -124,7 +127,7 @@ def note_stuck_server(record: Record, server: str, now: float) -> Record:
     record = _continue_failure(record, now, now)
     state = State.FAILED if now - record.failing_since >= LASTING else State.SUSPECT
     text = f"no new client of the server {server} completes its handshake, while those of other servers do"
-    return record._replace(state=state, text=text, due=now + LASTING + 1, stuck_at=now)
+    return record._replace(state=state, text=text, due=now + LASTING + 1, stuck_at=now, remedy="")
 
 
 def note_failure(record: Record, failure: Failure, began: float, now: float) -> Record:
@@ -141,7 +144,7 @@ def note_failure(record: Record, failure: Failure, began: float, now: float) -> 
         facts = facts._replace(is_partial=True)
     excuse = find_excuse(facts)
     if excuse is None:
-        return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL)
+        return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL, remedy=failure.remedy)
     can_tell_more = facts.has_connected or facts.may_serve_only_check
     due = now + min(INTERVAL if can_tell_more else MAX_INTERVAL, duration)
     record = record._replace(state=State.EXCUSED, text=f"the probe {excuse.text}", due=due)

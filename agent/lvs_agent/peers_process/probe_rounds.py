@@ -174,13 +174,14 @@ class Rounds:
             self._record(Answers({}, {}, {}))
 
     def _may_be_one_server(self, name: str, result: Result) -> bool:
-        """Return whether it matters for an excuse which servers refuse handshakes. Only direct requests show that.
+        """Return whether it matters which servers fail. Only direct requests show that.
 
-        If some requests fail, only that server's clients can excuse it. If all fail and none has ever passed, the
+        The report of a bad response names its server. Of failed handshakes, it matters for an excuse:
+        if some requests fail, only that server's clients can excuse it. If all fail and none has ever passed, the
         servers seem to admit only clients, but the scheduler may have sent every request to one that is broken.
         """
         if result.symptom.has_connected or result.outcome == NO_MASTER:
-            return False
+            return result.outcome == BAD_RESPONSE
         return bool(result.served) or self.records[name].history is History.NEVER_PASSED
 
     def _choose_servers(self, name: str, servers: Sequence[Destination]) -> Sequence[Destination]:

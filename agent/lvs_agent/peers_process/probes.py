@@ -113,9 +113,9 @@ class Probes:
 
     def list_problems(self) -> Iterator[Finding]:
         """List the lasting failures that this director or another master has found."""
-        for name, (state, text, _clients_connect) in self._merge_verdicts().items():
-            if state is State.FAILED:
-                yield make_finding("not-served", name, f"not served: {text}")
+        for name, row in self._merge_verdicts().items():
+            if row.state is State.FAILED:
+                yield make_finding("not-served", name, f"not served: {row.text}", row.remedy)
         records = (item for rounds in self._rounds.values() for item in rounds.records.items())
         for name, record in {name: one for name, one in records if one.state is State.EXCUSED}.items():
             if record.excuse is PORT_UNKNOWN:
@@ -215,8 +215,10 @@ class Probes:
         for rounds in self._rounds.values():
             for name, record in rounds.records.items():
                 if record.text or record.state is not State.UNKNOWN:
-                    _keep_worse(self._published, name, Row(record.state, record.text, record.excuse is CLIENTS_CONNECT))
-        for name, (state, text, _clients_connect) in self._published.items():
+                    remedy = record.remedy if record.state is State.FAILED else ""
+                    row = Row(record.state, record.text, record.excuse is CLIENTS_CONNECT, remedy)
+                    _keep_worse(self._published, name, row)
+        for name, (state, text, *_rest) in self._published.items():
             had_failed = name in before and before[name][0] is State.FAILED
             if state is State.FAILED and not had_failed:
                 log.error(events.NOT_SERVED, name, text)

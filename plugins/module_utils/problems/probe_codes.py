@@ -13,15 +13,15 @@ CODES = (
         ERROR,
         Source.PLAY,
         "Requests to a service's VIP and port failed in two rounds.",
-        "follow a request with tcpdump on the master and the real servers; if only the probe's source is "
-        "blocked, name a host among the clients in lvs_probe_hosts",
+        "repair what the requests have seen; if only the probe's source is blocked, name a host among the clients in "
+        "lvs_probe_hosts",
     ),
     Code(
         "not-served",
         ERROR,
         Source.AGENT | Source.DOCTOR,
         "Requests through the master, or those that reach one real server, keep failing.",
-        "look at the application and the firewall; `lvs-agent doctor` on the master tells more",
+        "after an error, read the application's log; if there is no connection, look at the firewalls on the way",
         covered_by=("probe-failed",),
     ),
     Code(
@@ -36,8 +36,7 @@ CODES = (
         ERROR,
         Source.DOCTOR,
         "A real server gets clients, but fails test requests that take the same path as theirs.",
-        "with DR and TUN, give the server the VIP and let it listen there. Check its "
-        "firewall, tunnel, rp_filter and routes",
+        "if there is no connection, check the server's firewall, rp_filter and routes, and with DR and TUN its VIP",
     ),
     Code(
         "probe-inconclusive",

@@ -13,12 +13,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import Excuse, find_excuse
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import (
+    BAD_RESPONSE,
     NOT_MEASURED,
     SERVED,
     format_detail,
     read_symptom,
 )
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, suggest_remedy
+from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.remedies import choose_remedy
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.failures import collect_facts
@@ -51,6 +53,8 @@ class Evidence(NamedTuple):
     remedy: str = ""
     declared_grade: int | None = None
     """Like `grade`, but without the failures of a page that nobody has named."""
+    methods: frozenset[str] | None = None
+    """The forwarding methods of the real servers, if they are known. A floating IP has none."""
 
     @property
     def grade(self) -> int | None:
@@ -108,7 +112,8 @@ def weigh_evidence(
     if counted or at_servers:
         counted = [(host, measurement) for host, measurement in counted if host not in survey.expected] or counted
         declared_grade = min(best_grade, _grade([one for host, _measurement in counted for one in declared[host]]))
-        return Evidence(counted + at_servers, "", grades, declared_grade=declared_grade)
+        methods = (frozenset(server["method"] for server in service["servers"]) or None) if service else frozenset()
+        return Evidence(counted + at_servers, "", grades, declared_grade=declared_grade, methods=methods)
     remedy = next((excuse.remedy for _host, excuse in excused if excuse.remedy), "")
     return Evidence([], _explain_lack_of_evidence(survey, service, excused), grades, remedy)
 
@@ -128,9 +133,7 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_
         served = [host for host, grade in evidence.grades.items() if grade == ALL_SERVED and host not in failing]
         if served and evidence.grade == evidence.declared_grade:
             failures += f"; those from {join_names(served)} were served"
-        remedy = "the other findings give the likely cause" if is_explained else ""
-        if any(read_symptom(measurement).kind is FailureKind.EXPIRED for _host, measurement in evidence.counted):
-            remedy = suggest_remedy(FailureKind.EXPIRED)
+        remedy = _choose_remedy(evidence, is_explained=is_explained)
         return [make_finding("probe-failed", "", f"{name}: {failures}", remedy)]
     if evidence.remedy:
         cause = f"{name}: requests failed, but {evidence.reason}"
@@ -140,6 +143,21 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_
             cause = f"{name}: the check's request from {host} through the VIP got {measurement['detail']}"
             return [make_finding("probe-differs", "", cause)]
     return []
+
+
+def _choose_remedy(evidence: Evidence, *, is_explained: bool) -> str:
+    """Return the remedy for the failure that tells most: a response, and else one at a known server."""
+    failed = (measurement for _host, measurement in evidence.counted if measurement["result"] != SERVED)
+    worst = max(failed, key=lambda measurement: (measurement["result"] == BAD_RESPONSE, "server" in measurement))
+    symptom = read_symptom(worst)
+    if is_explained and symptom.kind is not FailureKind.EXPIRED:
+        return "the other findings give the likely cause"
+    if evidence.methods is None and not symptom.has_connected:
+        return ""
+    remedy = choose_remedy(worst["result"], symptom, evidence.methods or (), is_direct="server" in worst)
+    if symptom.has_connected or "server" in worst:
+        return remedy
+    return f"{remedy}; if only the probe's source is blocked, name a host among the clients in lvs_probe_hosts"
 
 
 def list_failed_probe_hosts(survey: Survey) -> list[Finding]:

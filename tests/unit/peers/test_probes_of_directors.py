@@ -181,7 +181,26 @@ def test_silent_servers_of_two_services_are_one_problem(pair):
     pair.outcome = LOST
     pair.after(60)
     (row,) = list_status_rows(pair.directors["d1"].list_problems())
-    assert "look whether the servers have the VIP; it affects TCP 192.0.2.80:" in row["text"]
+    assert "(no response); it affects TCP 192.0.2.80:" in row["text"]
+    assert "with DR, the server needs the VIP" in row["remedy"]
+
+
+def test_both_directors_name_the_server_that_gives_errors_and_its_remedy(pair):
+    pair.start(check="HTTP_GET {;url {;path /health;};}").after(20)
+    pair.outcome = pair.direct_outcomes[R2] = Outcome("bad-response", "HTTP status 502", status=502)
+    assert pair.after(60) == ALARM
+    for director in pair.directors.values():
+        (problem,) = director.list_problems()
+        assert problem.cause.endswith(f"HTTP status 502 at the server {R2}")
+        assert "read its log" in problem.remedy
+
+
+def test_a_firewall_that_drops_the_requests_is_the_remedy(pair):
+    pair.start().after(20)
+    pair.outcome, pair.rule = LOST, "-A INPUT -p tcp -m tcp --dport 80 -j DROP"
+    assert pair.after(60) == ALARM
+    remedies = {problem.remedy for director in pair.directors.values() for problem in director.list_problems()}
+    assert remedies == {"open this port of the VIP in the master's firewall"}
 
 
 @pytest.mark.parametrize("begin", range(20, 42, 3))
