@@ -6,3 +6,5 @@ bugfixes:
     are no longer reported as lost adverts.
   - The remedy for failed requests in ``status``, ``doctor`` and ``verify`` follows from the way in which they failed and from the forwarding method.
     The status names the real server that gives a bad response.
+  - The status page shows the present reason for the state of a virtual router, keeps its problems during a pause, counts failing servers apart, and
+    keeps a failing service in view. Its filter finds ``up, idle``, takes ``:80`` as a whole port, and follows the browser's Back button.

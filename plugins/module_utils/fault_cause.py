@@ -57,6 +57,19 @@ _TEXTS = {
     CauseKind.CANNOT_SEND: "adverts cannot be sent: {error}",
 }
 """Keep these texts. The status has only them, and a play also reads the status of an older agent."""
+_ENDS = {
+    CauseKind.INTERFACE_MISSING: "interface {name} is back",
+    CauseKind.INTERFACE_DOWN: "interface {name} is up",
+    CauseKind.NO_ADDRESS: "interface {name} has an address to send from",
+    CauseKind.SOURCE_MISSING: "source address {name} is back",
+    CauseKind.NO_PEER: "it has a unicast_peer",
+    CauseKind.NO_SOCKET: "the VRRP socket is open",
+    CauseKind.NO_MEMBERSHIP: "it has joined the VRRP group",
+    CauseKind.NO_PACKET_SOCKET: "the packet socket on {name} is open",
+    CauseKind.NO_PERMISSION: "it may set addresses",
+    CauseKind.CANNOT_SEND: "adverts can be sent",
+}
+"""The end of each cause whose text says what is wrong. The other texts only name an object."""
 
 
 class Cause(NamedTuple):
@@ -80,7 +93,7 @@ class Cause(NamedTuple):
         """Say why an instance leaves FAULT when this was its last cause."""
         if self.is_pending:
             return f"{self._replace(is_pending=False)} has its first result"
-        return f"{self} recovered"
+        return _ENDS[self.kind].format(name=self.name) if self.kind in _ENDS else f"{self} recovered"
 
 
 GROUP_FAULT = Cause(CauseKind.SYNC_GROUP)

@@ -208,7 +208,8 @@ def _add_routers(screen: Screen, status: Status, *, verbose: bool) -> None:
 def _instance(name: str, instance: Instance, request: Request | None, *, verbose: bool) -> Row:
     election = f"{instance['interface']} vrid {instance['virtual_router_id']} priority {instance['effective_priority']}"
     if instance["effective_priority"] != instance["priority"]:
-        election += f" (of {instance['priority']})"
+        relation = "of" if instance["effective_priority"] < instance["priority"] else "raised from"
+        election += f" ({relation} {instance['priority']})"
     return [
         name,
         words.judge_instance(instance),

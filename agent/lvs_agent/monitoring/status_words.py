@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, REPLICA_TEXT
 
 from ..problem import CRITICAL
@@ -109,13 +109,21 @@ def judge_server(service: Service, server: Server, reasons: Collection[ServerRea
 
 def describe_serving(servers: Collection[Server]) -> str:
     """How many servers get clients. That they are up does not say so: they may be drained, or lack the VIP."""
-    serving = list(filter(read_weight_as_master, servers))
+    weighted = [one for one in filter(read_weight_as_master, servers) if ServerReason.STALLED not in read_reasons(one)]
+    serving = [server for server in weighted if not _is_failing(server)]
     down = sum(1 for server in serving if server.get("held") or not server["alive"])
     noun = "server" if len(servers) == 1 else "servers"
     text = (
         f"{len(serving):,} of {len(servers):,} {noun} {'gets' if 1 in (len(serving), len(servers)) else 'get'} clients"
     )
-    return f"{text}, {down:,} of them down" if down else text
+    text += f", {down:,} of them down" if down else ""
+    failing = len(weighted) - len(serving)
+    return f"{text}, besides {failing:,} that {'is' if failing == 1 else 'are'} failing" if failing else text
+
+
+def _is_failing(server: Server) -> bool:
+    """Whether a server is still up, although a check has just failed."""
+    return server["alive"] and not server.get("held") and any(check.get("ok") is False for check in server["checks"])
 
 
 def judge_service(service: Service, states: Iterable[State], kernel: str) -> State:

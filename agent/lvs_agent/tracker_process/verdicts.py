@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Container, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
-from ..plan.track_checks import NetworkCondition, PageCondition
+from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition
 from ..server_role import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
@@ -268,8 +269,15 @@ class Verdicts:
         }
 
     def describe(self, name: str) -> str:
-        """The last result of each condition, those that are down first."""
-        results = [(each.label, self._results[name, each]) for each in self._plans[name].conditions]
+        """The last result of each condition, those that are down first. An old success is left out beside a failure."""
+        plan = self._plans[name]
+        own = {each: self._results[name, each] for each in plan.conditions}
+        failed_at = max((one.answered for one in own.values() if one.score.verdict is False), default=-math.inf)
+        results = []
+        for condition, result in own.items():
+            is_old = failed_at - result.answered > 2 * max(plan.find_interval(condition), CONNECTION_PAUSE)
+            if not is_old or result.failures.attempts or not result.score.verdict:
+                results.append((condition.label, result))
         results.sort(key=lambda item: item[1].score.verdict is not False)
         return "; ".join(f"{label}: {result.text}" for label, result in results if result.text)
 

@@ -87,7 +87,7 @@ def test_colour_adds_nothing_but_colour() -> None:
 
 ASKED = """\
 VRRP
-  VI_1  MASTER  for 1 min 15 s  192.168.140.140          eth0 vrid 51 priority 254 (of 101)
+  VI_1  MASTER  for 1 min 15 s  192.168.140.140          eth0 vrid 51 priority 254 (raised from 101)
     takeover as asked, 9 min 20 s left
   G     MASTER                  sync group of VI_1 VI_2
   VI_1 is MASTER, because no director preempts it

@@ -36,7 +36,7 @@ def vrrp(name="WEB", word="x", **changes):
     tracked = {"kind": "script", "name": word, "state": "up", "last": word, "output": "", "priority_change": 0}
     one = {
         **dict.fromkeys(("priority", "effective_priority", "master_priority", "virtual_router_id", "since_seconds"), 9),
-        **dict.fromkeys(("reason", "interface", "master"), word),
+        **dict.fromkeys(("reason", "why", "interface", "master"), word),
         "state": "MASTER",
         "standby": False,
         "virtual_ipaddress": ["192.0.2.80"],
@@ -241,8 +241,14 @@ def test_a_storm_of_events_keeps_those_of_other_processes(caplog, monkeypatch) -
     assert [each.text for each in history.list_latest()] == [*expected, "failover"]
 
 
+def test_a_stalled_server_gets_no_clients() -> None:
+    stalled = server(ok=False, reasons=["stalled"])
+    assert "2 of 3 servers get clients in" in Page(make_status(service(stalled, server("b"), server("c")))).text
+
+
 def test_an_election_and_a_missing_weight_are_said_in_plain_words():
-    text = Page(make_status(service(server(weight=None)), vrrp=vrrp(reason="down timer expired"))).text
-    assert "elected: no better master was heard" in text
+    routers = vrrp(reason="down timer expired", why="no director preempts its priority 9")
+    text = Page(make_status(service(server(weight=None)), vrrp=routers)).text
+    assert "no director preempts its priority 9" in text
     assert "down timer expired" not in text
     assert "none (set to 1)" in text

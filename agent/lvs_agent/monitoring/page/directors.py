@@ -15,12 +15,11 @@ from ..status_words import (
     State,
     describe_request,
     duration,
-    is_lowered,
     judge_director,
     judge_instance,
     judge_tracked,
 )
-from .markup import RANKS, Html, join, make_id, note, section, table, tag
+from .markup import RANKS, Html, compare, join, make_id, note, section, table, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
@@ -80,19 +79,16 @@ def _describe_instance(vrrp: Vrrp, name: str, one: Instance) -> Row:
     groups = [f", group {group}" for group, each in vrrp["groups"].items() if name in each["members"]]
     place = note(" ", one["interface"], f", vrid {one['virtual_router_id']}", *groups)
     addresses = " ".join([*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"]])
-    lowered = note(f" of {one['priority']}") if one["effective_priority"] != one["priority"] else ""
-    reason = "elected: no better master was heard" if one["reason"] == "down timer expired" else one["reason"]
+    reason = ", ".join(one["faults"]) if one["state"] == "FAULT" else one["why"]
     since = [tag("div", "for ", duration(one["since_seconds"]), note(f" ({reason})" if reason else ""))]
     if one["state"] == "BACKUP":
         master = f"the master is {one['master']}, priority {one['master_priority']}"
         since.append(tag("div", master if one["master"] else "no master is heard yet"))
-    if is_lowered(one):
-        since.append(tag("div", note(one["why"])))
     request = vrrp["mastership"].get(name)
     if request:
         since.append(tag("div", tag("strong", describe_request(request))))
     title = tag("span", name, place, id=make_id(name))
-    return judge_instance(one), [title, addresses, join([one["effective_priority"], lowered]), join(since)]
+    return judge_instance(one), [title, addresses, compare(one["effective_priority"], one["priority"]), join(since)]
 
 
 def _describe_tracked(instance: str, each: Tracked) -> Row:

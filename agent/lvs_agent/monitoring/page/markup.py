@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import html
+import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
@@ -16,6 +17,7 @@ MAX_TEXT_LENGTH = 500
 RANKS = {BAD: 0, DOUBT: 1, QUIET: 2, GOOD: 2}
 """The order in which things are shown."""
 SIGNS = {BAD: "\u2716", DOUBT: "\u25b2", QUIET: "\u25cb", GOOD: "\u2714"}
+_CODE = re.compile(r"`([^`]+)`")
 
 
 class Html(NamedTuple):
@@ -58,10 +60,28 @@ def note(*parts: object) -> Html:
     return tag("span", *parts, class_="note")
 
 
-def table(columns: Sequence[tuple[str, str]], rows: Iterable[tuple[State, Sequence[object]]], kind: str) -> Html:
+def compare(present: int, configured: int) -> Html:
+    """A priority or a weight, and the configured one if that differs."""
+    if present == configured:
+        return join([present])
+    return join([present, note(f" of {configured}" if present < configured else f", raised from {configured}")])
+
+
+def mark_code(text: str) -> Html:
+    """A text of our own, with its parts in backticks as code."""
+    return join(tag("code", part) if index % 2 else part for index, part in enumerate(_CODE.split(text)))
+
+
+def table(
+    columns: Sequence[tuple[str, str]],
+    rows: Iterable[tuple[State, Sequence[object]]],
+    kind: str,
+    names: Sequence[str] = (),
+) -> Html:
     """A table whose first column is a state. columns: the heading and class of each further one; the first is the name.
 
     A narrow screen shows no headings, and puts `data-label` beside each value.
+    names: of the first rows, by which a refresh knows them.
     """
     head = (tag("th", label, scope="col", class_=style) for label, style in (("State", "state"), *columns))
     body = (
@@ -70,8 +90,9 @@ def table(columns: Sequence[tuple[str, str]], rows: Iterable[tuple[State, Sequen
             tag("td", badge(state), *(tag("div", note(line)) for line in state.notes), class_="state"),
             *(tag("td", cell, class_=style, data_label=label) for (label, style), cell in zip(columns, cells)),
             class_=state.kind,
+            **({"data_key": make_id(names[index])} if index < len(names) else {}),
         )
-        for state, cells in rows
+        for index, (state, cells) in enumerate(rows)
     )
     return tag("table", tag("thead", tag("tr", *head)), tag("tbody", *body), class_=kind)
 

@@ -9,7 +9,8 @@ const keyOf = (node) => node.id || node.dataset?.key || "";
 let readAt = Date.now() - 1000 * document.body.dataset.age;
 let title = document.title, trouble = "", paused = false, timer, latest = 0;
 
-function patch(old, fresh) {
+// entered: the lists whose beginning has been scrolled out of view.
+function patch(old, fresh, entered) {
   if (old.isEqualNode(fresh)) return;
   if (old.nodeName !== fresh.nodeName) return old.replaceWith(fresh);
   if (old.nodeType === Node.TEXT_NODE) return void (old.data = fresh.data);
@@ -20,11 +21,31 @@ function patch(old, fresh) {
   const olds = new Map();
   for (const child of old.childNodes) olds.set(keyOf(child), [...(olds.get(keyOf(child)) ?? []), child]);
   const pairs = [...fresh.childNodes].map((child) => [olds.get(keyOf(child))?.shift(), child]);
+  if (entered.has(old)) keepOrder(pairs, [...old.childNodes]);
   for (const child of [...olds.values()].flat()) child.remove();
   pairs.forEach(([kept, child], place) => {
     if ((kept ?? child) !== old.childNodes[place]) old.insertBefore(kept ?? child, old.childNodes[place] ?? null);
-    if (kept) patch(kept, child);
+    if (kept) patch(kept, child, entered);
   });
+}
+
+// Faults come first, but not while somebody reads further down: the row that fails would leave the screen.
+function keepOrder(pairs, olds) {
+  const stays = ([kept]) => kept && keyOf(kept);
+  const ordered = pairs.filter(stays).sort(([one], [other]) => olds.indexOf(one) - olds.indexOf(other));
+  pairs.forEach((pair, place) => stays(pair) && (pairs[place] = ordered.shift()));
+}
+
+// Shows a new page, and scrolls so that the service or server at the top of the screen stays there.
+function show(page) {
+  const topOf = (each) => each.getBoundingClientRect().top, focused = document.activeElement;
+  const entered = new Set([...document.querySelectorAll("#services, .servers tbody")].filter((each) => topOf(each) < 0));
+  const places = [...document.querySelectorAll("section, article, tr[data-key], #events li")]
+    .map((each) => [each, topOf(each)]).filter(([, top]) => scrollY > 0 && top >= 0);
+  for (const part of ["h1", "#top", "#bottom", "#foot"]) patch(document.querySelector(part), page.querySelector(part), entered);
+  const [anchor, top] = places.find(([each]) => each.isConnected) ?? [];
+  if (anchor) scrollBy(0, topOf(anchor) - top);
+  if (focused !== document.activeElement) focused?.focus({preventScroll: true});  // an element that moves loses it
 }
 
 function showClockTimes(page) {
@@ -61,9 +82,7 @@ async function refresh() {
   if (!trouble) {
     // Behind a VIP another director may respond now, so the name is replaced too.
     showClockTimes(page);
-    const focused = document.activeElement;
-    for (const part of ["h1", "#top", "#bottom", "#foot"]) patch(document.querySelector(part), page.querySelector(part));
-    if (focused !== document.activeElement) focused?.focus({preventScroll: true});  // an element that moves loses it
+    show(page);
     [title, readAt] = [page.title, askedAt - 1000 * page.body.dataset.age];
   }
   showAge();
@@ -71,6 +90,7 @@ async function refresh() {
 
 function setPaused(value) {
   paused = value;
+  document.body.classList.toggle("paused", paused);
   byId("pause").textContent = paused ? "Resume" : "Pause";
   showAge();
 }
@@ -85,6 +105,14 @@ byId("filter")?.addEventListener("input", ({target}) => {
   setPaused(false);
   clearTimeout(timer);
   timer = setTimeout(refresh, TYPING_MS);
+});
+// Back and Forward change the address, which has the filter, without loading the page.
+for (const event of ["popstate", "pageshow"]) addEventListener(event, () => {
+  const filter = byId("filter"), query = new URLSearchParams(location.search).get("q") ?? "";
+  if (!filter || filter.value === query) return;
+  filter.value = query;
+  setPaused(false);
+  refresh();
 });
 document.addEventListener("visibilitychange", () => {
   showAge();

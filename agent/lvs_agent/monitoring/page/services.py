@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
@@ -29,7 +30,7 @@ from ..status_words import (
     name_server,
     name_service,
 )
-from .markup import RANKS, Html, badge, count, join, make_id, note, table, tag
+from .markup import RANKS, Html, badge, compare, count, join, make_id, note, table, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
@@ -40,6 +41,7 @@ MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""
 _STATES = frozenset(("up", "down", "drained", "failing", "standby"))
 """The filter never takes these for a part of a name, even if no server is in that state."""
+_ENDS_WITH_PORT = re.compile(r"(?:^|\]|\.\d+|tcp|udp|sctp):\d+$")
 _COLUMNS = (
     ("Server", "name"),
     ("Weight", "number"),
@@ -89,7 +91,8 @@ def _read_server(service: status_types.Service, server: status_types.Server) -> 
     names = (name_service(service), *list_drain_names(service["name"]), name_server(server))
     role = "backup" if server.get("backup") else ""
     keys = " ".join((*names, *list_drain_names(server["name"]), state.word.replace(",", ""), role)).lower()
-    results = " ".join(check.get("text", "") for check in server["checks"]).lower()
+    texts = [f"{check['check']} {check.get('text', '')}" for check in server["checks"]]
+    results = " ".join((*texts, describe_balancing(service), *explain_reasons(service, reasons))).lower()
     return Server(server, state, f" {keys} ", results, reasons)
 
 
@@ -110,10 +113,15 @@ def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
 
 
 def _sharpen(word: str, services: Sequence[Service]) -> str:
-    """Put blanks around a word that is a whole name, address or state, so that `web1` does not find web10 as well."""
+    """Put blanks around a word that is a whole name, address or state, so that `web1` does not find web10 as well.
+
+    A port is always whole.
+    """
     whole = f" {word} "
     is_known = word in _STATES or any(whole in server.keys for service in services for server in service.servers)
-    return whole if is_known else word
+    if is_known:
+        return whole
+    return f"{word} " if _ENDS_WITH_PORT.search(word) else word
 
 
 def _select(servers: list[Server], words: Sequence[str]) -> list[Server]:
@@ -148,7 +156,8 @@ def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[
     balancing = tag("span", describe_balancing(status), class_="balancing")
     head = tag("header", tag("h3", link), badge(service.state), balancing, note(_describe_traffic(service)))
     more = [tag("p", f"{_tally([each.state for each in hidden], 'more server')}.", class_="more")] if hidden else []
-    return tag("article", head, table(_COLUMNS, rows, "servers"), *more, id=make_id(status["name"]))
+    servers = table(_COLUMNS, rows, "servers", [server.status["name"] for server in shown])
+    return tag("article", head, servers, *more, id=make_id(status["name"]))
 
 
 def _describe_traffic(service: Service) -> str:
@@ -188,7 +197,7 @@ def _describe_weight(server: status_types.Server) -> Html:
     weight, full = server["weight"], server.get("runtime_weight", server["configured_weight"])
     if weight is None:
         return note(f"none (set to {full})")
-    return join([weight, "" if weight == full else note(f" of {full}")])
+    return compare(weight, full)
 
 
 def _describe_check(check: status_types.Check) -> Html:

@@ -10,7 +10,7 @@ from ...problem import CRITICAL, parse_status_row, split_status_rows
 from ..status_parts import read_directors, read_instances
 from ..status_words import BAD, DOUBT, State, describe_serving, duration, judge_overall
 from . import directors, services
-from .markup import SIGNS, Html, badge, count, join, make_id, note, section, tag
+from .markup import SIGNS, Html, badge, count, join, make_id, mark_code, note, section, tag
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ProblemRow, PublicStatus
@@ -35,7 +35,7 @@ class View:
         """The parts above and below the filter, which has this text."""
         sections: list[Html] = []
         if self._services:
-            words = query.lower().split()[:MAX_WORDS]
+            words = query.lower().replace(",", " ").split()[:MAX_WORDS]
             sections.append(section("services", "Services", *services.render(self._services, words)))
         elif "checker" in self.status["processes"] and not self.status.get("checker"):
             sections.append(directors.render_unknown("services", "Services", "checker"))
@@ -60,7 +60,7 @@ class View:
         )
         has_row = row["subject"] and row["subject"] in shown
         text = tag("a", row["text"], href=f"./#{make_id(row['subject'])}") if has_row else row["text"]
-        remedy = tag("div", note(parse_status_row(row).remedy))
+        remedy = tag("div", note(mark_code(parse_status_row(row).remedy)))
         return tag("li", badge(state), tag("span", text, remedy), data_key=make_id(f"{row['code']} {row['subject']}"))
 
     def _summarize(self) -> str:
@@ -83,7 +83,7 @@ class View:
             tag(
                 "li",
                 tag("time", f"{duration(max(1, now - each['time']))} ago", data_at=f"{each['time']:.3f}"),
-                tag("span", each["text"]),
+                tag("span", mark_code(each["text"]) if each["event"] == "segment-finding" else each["text"]),
             )
             for each in self.status["events"]
         ]
