@@ -15,7 +15,7 @@ from lvs_agent.measure.plan import Pool
 
 from .clusters import ADDRESSES, VIP, WEB, Cluster, links, router, service
 from .test_floating_request import write_file
-from .test_measured import measurement, survey_of
+from .test_measured import FAR, measurement, survey_of
 
 LOST = {}
 ERROR = {"result": "bad-response", "detail": "HTTP status 502", "kind": "bad-response", "status": 502}
@@ -41,7 +41,7 @@ FILES = {
     ],
 )
 def test_the_verdict(file, failure, said, not_said):
-    verdict = judge_cluster(survey_of(Cluster(FILES[file]), c={**measurement(0), **failure}))
+    verdict = judge_cluster(survey_of(Cluster(FILES[file]), c={**measurement(0, source=FAR), **failure}))
     (remedy,) = [one.remedy for one in verdict.problems if one.code == "probe-failed"]
     assert said in remedy
     assert not_said not in remedy
