@@ -42,6 +42,8 @@ log = logging.getLogger("peers")
 
 PLAN_DELAY = 5.0
 """Seconds from a start or reload to the planning, which would take CPU time from them."""
+REPEAT_INTERVAL = 600.0
+"""Seconds after which a lasting outage is logged again, so that the report of an incident finds it in any such time."""
 Verdict = dict[str, Row]
 _CHECKS = {Health.SERVES: Checks.PASS, Health.DOWN: Checks.FAIL}
 _RANKS = {state: rank for rank, state in enumerate(State)}
@@ -71,6 +73,8 @@ class Probes:
         self._verdicts: dict[str, tuple[float, Verdict]] = {}
         self._sending_for: set[str] = set()
         self._published: Verdict = {}
+        self._next_logs: dict[str, float] = {}
+        """When to repeat each outage that this master has logged."""
         self._error = ""
         self._total = self._failed = 0
 
@@ -144,6 +148,7 @@ class Probes:
         self._prober.forget_addresses()
         ports = Ports(self._read, self._send, self._is_ready, self._publish, self._read_checks, self._passes)
         held = [name for name in self._prober.plan.probes if self._find_state(name) == "MASTER"]
+        self._next_logs = {name: due for name, due in self._next_logs.items() if name in held}
         before, self._rounds = self._rounds, {}
         for director in self._cluster.peers:
             self._rounds[director] = before.get(director) or Rounds(self._loop, ports, director, self._prober)
@@ -219,10 +224,11 @@ class Probes:
                     row = Row(record.state, record.text, record.excuse is CLIENTS_CONNECT, remedy)
                     _keep_worse(self._published, name, row)
         for name, (state, text, *_rest) in self._published.items():
-            had_failed = name in before and before[name][0] is State.FAILED
-            if state is State.FAILED and not had_failed:
+            if state is State.FAILED and self._loop.now() >= self._next_logs.get(name, 0.0):
+                self._next_logs[name] = self._loop.now() + REPEAT_INTERVAL
                 log.error(events.NOT_SERVED, name, text)
-            elif state is State.SERVED and had_failed:
+            elif state is State.SERVED and name in self._next_logs:
+                del self._next_logs[name]
                 log.info(events.SERVED_AGAIN, name)
         if before or self._published:
             rows = sorted(self._published.items(), key=lambda row: -_RANKS[row[1][0]])

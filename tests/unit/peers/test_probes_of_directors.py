@@ -195,6 +195,18 @@ def test_both_directors_name_the_server_that_gives_errors_and_its_remedy(pair):
         assert "read its log" in problem.remedy
 
 
+def test_a_lasting_outage_is_logged_again_and_its_end_also_after_a_gap(pair, caplog):
+    caplog.set_level("INFO")
+    pair.start().after(20)
+    pair.outcome = LOST
+    pair.after(700)
+    pair.is_linked = False
+    pair.after(100)
+    pair.is_linked, pair.outcome = True, SERVED
+    pair.after(100)
+    assert [record.msg.name for record in caplog.records] == ["not-served", "not-served", "served-again"]
+
+
 def test_a_firewall_that_drops_the_requests_is_the_remedy(pair):
     pair.start().after(20)
     pair.outcome, pair.rule = LOST, "-A INPUT -p tcp -m tcp --dport 80 -j DROP"
