@@ -90,6 +90,35 @@ def test_a_new_master_that_serves_nobody_loses_the_vip(overload, responses, faul
         assert site.await_holder(master) < limit
 
 
+@pytest.mark.parametrize(("delay", "responses"), [(0, SHEDDING), (20, SLOW)], ids=["at once", "later"])
+def test_a_deploy_on_the_backup_does_not_excuse_its_failure_as_master(overload, delay, responses):
+    with start() as (site, master, backup):
+        site.change(ERRORS, backup)
+        site.run(6)
+        site.change(PASSES, backup)
+        site.run(9)
+        fail_over(site, master, backup)
+        site.run(delay)
+        overload(responses)
+        assert site.await_holder(master) < 7
+
+
+def test_a_new_master_whose_backends_are_slow_and_then_hang_loses_the_vip(monkeypatch):
+    run_check, late_results = Host.run_check, itertools.chain([True], itertools.repeat(False))
+
+    def respond_late(host, check):
+        is_patient = host.application == HANGS and check.endpoint.timeout > 3
+        return (3, Outcome(next(late_results), "late")) if is_patient else run_check(host, check)
+
+    monkeypatch.setattr(Host, "run_check", respond_late)
+    monkeypatch.setattr(Host, "responds_to_clients", lambda _host: True)
+    with start() as (site, master, backup):
+        fail_over(site, master, backup)
+        site.change(HANGS, backup)
+        site.run(20)
+        assert site.list_holders() == [master]
+
+
 def test_a_later_fault_of_the_new_master_moves_the_vip_as_usual(overload):
     with start() as (site, master, backup):
         fail_over(site, master, backup)

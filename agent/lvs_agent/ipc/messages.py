@@ -211,6 +211,8 @@ class ReplacedFailing(Message):
     """An instance that tracks these checks has taken over from a master with the lowest priority."""
 
     checks: tuple[str, ...]
+    yielded_at: float
+    """When the instance itself was last a master with a failing check, in monotonic seconds."""
 
 
 @dataclass(frozen=True)

@@ -196,7 +196,9 @@ class Tracker:
         fitness, bound_to_vip = self._verdicts.list_fitness(), self._list_bound_to_vip()
         for name in message.checks:
             if fitness.get(name) is Fitness.FIT:
-                self._holds.begin(name, self._loop.now(), has_untested_backups=name in bound_to_vip)
+                self._holds.begin(
+                    name, self._loop.now(), yielded_at=message.yielded_at, has_untested_backups=name in bound_to_vip
+                )
         self._report()
 
     def _list_bound_to_vip(self) -> set[str]:
@@ -310,7 +312,7 @@ class Tracker:
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
         verdicts, fitness = dict(self._verdicts.verdicts), self._verdicts.list_fitness()
-        held = self._follow_holds(fitness)
+        held = self._follow_holds()
         report = messages.TrackedChecks(
             verdicts,
             texts,
@@ -335,9 +337,9 @@ class Tracker:
             self._memory.save()
             self._reported = report
 
-    def _follow_holds(self, fitness: Mapping[str, Fitness]) -> frozenset[str]:
+    def _follow_holds(self) -> frozenset[str]:
         """Bring the holds up to date, and return the failing checks that keep the VIP by theirs."""
-        self._holds.follow(self._verdicts.verdicts, fitness, self._loop.now())
+        self._holds.follow(self._verdicts.verdicts, self._loop.now())
         for name in self._holds.current:
             self._holds.note_failures(name, self._verdicts.list_failures(name))
         self._memory.keep(HOLDS, self._holds.current)

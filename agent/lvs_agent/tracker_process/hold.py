@@ -9,11 +9,8 @@ costs less than a VIP that stays with a broken host. So a hold needs two signs, 
 
 from __future__ import annotations
 
-import math
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
-
-from ..vrrp.fitness import Fitness
 
 ONSET_TIME = 6.0
 """Failures that begin so soon after the takeover have probably come with the clients."""
@@ -24,6 +21,8 @@ MAX_HOLD = 180.0
 MAX_ERRORS = 30
 """An application that gives so many errors in a row serves nobody. One that serves a fifth of its requests rarely does,
 and at the short form's interval this takes less time than a failover with keepalived's usual script."""
+MAX_LATE_ERRORS = 3
+"""The same for errors that come after the check's timeout, once a late response has been a success."""
 _NO_ACCIDENT = 2
 """One failure or timeout alone says nothing."""
 
@@ -52,7 +51,7 @@ class Failures(NamedTuple):
     def shows_only_errors(self) -> bool:
         """Whether the responses have been errors for too long to be those of an application that serves somebody."""
         if self.timeouts:
-            return self.late_errors >= (MAX_ERRORS if self.has_late_success else 1)
+            return self.late_errors >= (MAX_LATE_ERRORS if self.has_late_success else 1)
         return self.attempts >= MAX_ERRORS
 
 
@@ -61,7 +60,7 @@ class Hold(NamedTuple):
 
     taken_at: float
     is_second_try: bool
-    """This host has failed not long before, or its backups cannot test their application. They are then no better."""
+    """This host has lately failed as master, or its backups cannot test their application. They are then no better."""
     failed_promptly: bool = False
 
     def is_prompt(self, failures: Failures) -> bool:
@@ -84,18 +83,16 @@ class Holds:
         """holds: those of the previous process."""
         self.current = dict(holds)
         self._down_at = dict.fromkeys(holds, now)
-        self._failing_at: dict[str, float] = {}
 
-    def begin(self, name: str, now: float, *, has_untested_backups: bool) -> None:
-        """Note that this host has replaced a failing master."""
-        has_failed_lately = now < self._failing_at.get(name, -math.inf) + MAX_HOLD + WELL_TIME
+    def begin(self, name: str, now: float, *, yielded_at: float, has_untested_backups: bool) -> None:
+        """Note that this host has replaced a failing master. yielded_at: when it last was such a master itself."""
+        has_failed_lately = now < yielded_at + MAX_HOLD + WELL_TIME
         self.current[name] = Hold(now, is_second_try=has_failed_lately or has_untested_backups)
         self._down_at[name] = now
 
-    def follow(self, verdicts: Mapping[str, bool], fitness: Mapping[str, Fitness], now: float) -> None:
+    def follow(self, verdicts: Mapping[str, bool], now: float) -> None:
         """Take the present state of all checks, and end the holds whose time is over."""
         self._down_at.update((name, now) for name in self.current if not verdicts.get(name))
-        self._failing_at.update((name, now) for name, grade in fitness.items() if grade is Fitness.FAILING)
         self.current = {
             name: hold
             for name, hold in self.current.items()

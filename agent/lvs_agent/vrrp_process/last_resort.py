@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import logging
+import math
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
@@ -17,6 +18,7 @@ from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 
 if TYPE_CHECKING:
+    from ..loop import Loop
     from .arbiter import Arbiter
     from .instance import VirtualRouter
     from .tracking import Tracking
@@ -30,9 +32,17 @@ class LastResort:
     """The impairments of the whole director, and the reasons that follow from what an instance tracks."""
 
     def __init__(
-        self, routers: Mapping[str, VirtualRouter], tracking: Tracking, arbiter: Arbiter, send: messages.Send
+        self,
+        loop: Loop,
+        routers: Mapping[str, VirtualRouter],
+        tracking: Tracking,
+        arbiter: Arbiter,
+        send: messages.Send,
     ) -> None:
         self._routers, self._tracking, self._arbiter, self._send = routers, tracking, arbiter, send
+        self._loop = loop
+        self._yielded_at: dict[str, float] = {}
+        """When each instance was last a master that offered its VIPs for a failing check."""
         self._impairments: dict[str, str] = {}
         """Why this director is impaired, by the source of the report."""
 
@@ -54,7 +64,7 @@ class LastResort:
         router = self._routers[name]
         checks = tuple(each.name for each in router.plan.tracked if each.kind == "check" and each.yields)
         if checks and router.reasons.heard_priority == STANDBY:
-            self._send(messages.ReplacedFailing(checks))
+            self._send(messages.ReplacedFailing(checks, self._yielded_at.get(name, -math.inf)))
 
     def _is_held(self, tracked: track.Tracked) -> bool:
         return tracked.kind == "check" and tracked.name in self._tracking.held and not tracked.reverse
@@ -71,6 +81,8 @@ class LastResort:
                 texts[Reason.TRACKED_FAILS] = f"{each.kind} {each.name} fails"
             if each.kind == "check" and each.name in self._tracking.failing_open and not each.reverse:
                 texts[Reason.FAILS_OPEN] = f"check {each.name} has its quorum only because floor keeps failed servers"
+        if Reason.TRACKED_FAILS in texts and router.machine.state is State.MASTER:
+            self._yielded_at[name] = self._loop.now()
         for reason, text in texts.items():
             if self._arbiter.add(name, reason, text) and reason in _TRACKED_REASONS:
                 log.error("(%s) yields to any other director: %s", name, text)

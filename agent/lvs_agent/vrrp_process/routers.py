@@ -126,7 +126,7 @@ class Routers:
         )
         self.returning = Returning(loop, self.routers, self.arbiter, send_to_parent, self._save_soon)
         self.deafness = Deafness(loop, self.routers, self._list_members, self.arbiter, host.traffic)
-        self.last_resort = LastResort(self.routers, self.tracking, self.arbiter, self.send_to_parent)
+        self.last_resort = LastResort(loop, self.routers, self.tracking, self.arbiter, self.send_to_parent)
         self.primary_role = PrimaryRole(
             loop, self.routers, self.tracking, self.arbiter, self._apply_tracking, send_to_parent
         )
