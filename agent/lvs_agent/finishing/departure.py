@@ -79,6 +79,8 @@ class Traffic(NamedTuple):
     """The host has the VIP again."""
     has_unread: bool = False
     """The application has left data unread on a connection that it has accepted."""
+    response_age: float = 0.0
+    """Since the application has sent data on any connection."""
 
 
 class Departure(NamedTuple):
@@ -173,6 +175,19 @@ def must_leave(
         return True
     since = departure.failing_since
     return since is not None and now >= since + FAILING_TIMEOUT and last_request > since + 1
+
+
+def is_unanswered(
+    departure: Departure, situation: Situation, traffic: Traffic, last_request: float, now: float
+) -> bool:
+    """Return whether one connection is reset for Reset.FAILING because the application reads, but answers nobody.
+
+    A proxy whose backends hang does that, and a client with HTTP/2 would try again on the same connection for ever.
+    """
+    if departure.began_at is None or not situation.is_failing or situation.is_shared_failure:
+        return False
+    is_mute = min(traffic.response_age, now - departure.began_at) >= FAILING_TIMEOUT
+    return is_mute and now - FAILING_TIMEOUT < last_request <= now - ERROR_TIMEOUT
 
 
 def needs_probe(departure: Departure, traffic: Traffic, now: float) -> bool:

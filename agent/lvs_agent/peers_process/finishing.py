@@ -25,6 +25,7 @@ from ..finishing.departure import (
     find_end_of_errors,
     follow,
     hear,
+    is_unanswered,
     must_leave,
     needs_probe,
 )
@@ -221,6 +222,7 @@ class Finisher:
             min((activity.idleness for _connection, activity in rows), default=math.inf),
             is_back=address in survey.addresses,
             has_unread=any(activity.is_unread for _connection, activity in rows),
+            response_age=min((activity.response_age for _connection, activity in rows), default=math.inf),
         )
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:
@@ -248,6 +250,7 @@ class Finisher:
                 if must_leave(
                     vip.departure, situation, asked_at - activity.request_age, asked_at - activity.response_age, now
                 )
+                or is_unanswered(vip.departure, situation, traffic, asked_at - activity.request_age, now)
             ]
             if leaving:
                 self._record_reset(vip, len(leaving), Reset.FAILING)

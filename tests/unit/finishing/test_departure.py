@@ -16,6 +16,7 @@ from lvs_agent.finishing.departure import (
     decide,
     follow,
     hear,
+    is_unanswered,
     must_leave,
     needs_probe,
 )
@@ -101,3 +102,21 @@ LEAVING = {
 @pytest.mark.parametrize(("history", "times", "leaves"), LEAVING.values(), ids=LEAVING)
 def test_clients_that_go_on_sending_leave_a_failing_host(history, times, leaves):
     assert must_leave(follow_all(history), history[max(history)], *times, max(history)) is leaves
+
+
+UNANSWERED = {
+    "a proxy whose backends hang": ({0: SLOW, 15: SLOW}, 20, 12, True),
+    "it has time to recover": ({0: SLOW, 14: SLOW}, 20, 12, False),
+    "a slow one that has responded to any client": ({0: SLOW, 99: SLOW}, 14, 96, False),
+    "the response may be on its way": ({0: SLOW, 99: SLOW}, 99, 98, False),
+    "a client that only waits for an event": ({0: SLOW, 99: SLOW}, 99, 50, False),
+    "a host whose check passes": ({0: MOVED, 99: MOVED}, 99, 96, False),
+    "the successor is no better": ({0: SHARED, 99: SHARED}, 99, 96, False),
+}
+"""With the age of the last response to any client, and the time of this client's last request."""
+
+
+@pytest.mark.parametrize(("history", "response_age", "last_request", "leaves"), UNANSWERED.values(), ids=UNANSWERED)
+def test_clients_that_go_on_asking_leave_a_host_that_answers_nobody(history, response_age, last_request, leaves):
+    traffic, now = BUSY._replace(response_age=response_age), max(history)
+    assert is_unanswered(follow_all(history), history[now], traffic, last_request, now) is leaves
