@@ -86,7 +86,9 @@ class ErrorWatch:
         if not down:
             return {}
         decisions = self._checker.writer.decide_servers(service, as_master=True)
-        if not any(state.up and decisions[key].weight for key, state in states.items()):
+        serving = (service.pool.by_key[key] for key, state in states.items() if state.up and decisions[key].weight)
+        # Under overload, the server that has got all clients is up only while its retries last.
+        if not any(all(_has_passed(tasks[key]) for key in list_checks(server)) for server in serving):
             return {}
         return {name: down[name] for name in down if name in decisions and _may_be_reset(decisions[name])}
 
@@ -120,6 +122,10 @@ class ErrorWatch:
 def _may_be_reset(decision: Decision) -> bool:
     """A drained server finishes its connections, because a graceful stop makes its health page fail."""
     return not decision.weight and {ServerReason.DRAINED, ServerReason.LOAD_DRAIN}.isdisjoint(decision.reasons)
+
+
+def _has_passed(task: Task[Any]) -> bool:
+    return task.last is None or task.last.outcome.ok
 
 
 def _shows_error(task: Task[Any]) -> bool:

@@ -14,6 +14,13 @@ REGRESSIONS = {
     "overload that follows the VIP": _make(Site(), Fault(1, "overload_with_502", 70)),
     "a site that sheds its load": _make(Site(), Fault(1, "overload_with_503", 70)),
     "real servers that shed their load": _make(Site(BALANCED), Fault(3.4, "overload_with_503", 78, level=1)),
+    "an overload of the last real servers": _make(
+        Site(BALANCED, features=("deep_health",)),
+        Fault(4.5, "deploy", 60, level=2),
+        Fault(25.61, "crash", 31.06, level=1),
+        Fault(45.98, "overload_with_502", 33.07),
+        seed=1516,
+    ),
     "a maintenance page on one host after the other": _make(Site(), Fault(1, "show_maintenance_page", 40)),
     "a hang beside a slow front page": _make(Site(features=("slow_front", "changed_later")), Fault(56, "hang", 50)),
     "a hang behind an allow-list": _make(Site(FLOATING, "port", ("allow_list_closes",)), Fault(5, "hang", 73)),
