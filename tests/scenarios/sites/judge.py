@@ -21,6 +21,7 @@ ALARM_TIME = 45.0
 DELAYS = (1.5, 3.0, 4.5)
 """They divide the usual file's intervals of 2 s and of 6 s into four equal parts."""
 REQUESTS_FOR_A_STREAM = 5
+UNSEEN_RECOVERY = 3.0
 
 
 def find_violation(schedule, used=None):
@@ -60,8 +61,12 @@ def unseen_fault(_run, loss):
 
 
 def bound_proxy(run, loss):
-    """The usual file cannot ask a proxy that is bound to the VIP. Ours does, and moves the clients to one that passes."""
-    return "bound" in run.site.features and loss.server.has_better_server
+    """The usual file cannot ask a proxy that is bound to the VIP. Ours does, and moves the clients to one that passes.
+
+    Once the VIP has left, nobody can ask it. So the clients also leave if it recovers in the two seconds after the move.
+    """
+    has_just_recovered = any(end <= loss.ended <= end + UNSEEN_RECOVERY for _begin, end in run.fault_times)
+    return "bound" in run.site.features and (loss.server.has_better_server or has_just_recovered)
 
 
 def dead_master(run, loss):
@@ -113,8 +118,24 @@ def chance(run, baseline):
     return 2 * math.sqrt(baseline) * any(fault.kind in faults.BY_CHANCE for fault in run.schedule.faults)
 
 
+def emptiest_server(ours, usual, loss):
+    """wlc gives all short requests to the server that has the fewest lasting connections, which earlier faults decide.
+
+    So a server with random errors, whose check passes now and then, can get all of them in one run and none in the other.
+    """
+    times = (time for fault, time in zip(ours.schedule.faults, ours.fault_times) if fault.kind == "fail_at_random")
+    return ours.site.kind == BALANCED and any(
+        begin <= loss.began <= end
+        and not any(each.failure and begin <= each.began <= end for each in usual.clients.requests)
+        for begin, end in times
+    )
+
+
 def _check_requests(ours, usual, used):
     lost, baseline = _find_excess(ours, usual, lambda clients: clients.requests, (unseen_fault, dead_master), used)
+    if len(lost) > baseline + chance(ours, baseline):
+        count, lost = len(lost), [each for each in lost if not emptiest_server(ours, usual, each)]
+        used[emptiest_server.__name__] += len(lost) < count
     if len(lost) > baseline + chance(ours, baseline):
         yield f"requests: {len(lost)} failed ({_describe(lost)}), against {baseline}"
     used[chance.__name__] += len(lost) > baseline

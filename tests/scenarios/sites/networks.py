@@ -42,7 +42,7 @@ class Circumstances(NamedTuple):
     """The state of a connection's application when the connection failed."""
 
     has_lost_server: bool = False
-    """It has ended or hangs."""
+    """It has ended, hangs, or drops the packets for the VIP."""
     passes_checks: bool = False
     """It passes the checks that the operator has declared."""
     has_better_server: bool = False
@@ -144,9 +144,8 @@ class Network(Cluster):
         passes = application in passing
         others = (each for each in self.applications.values() if each is not application)
         has_dead_server = any(not each.is_running or each.started_at > self.clock.now - RETURN_TIME for each in others)
-        return Circumstances(
-            not application.is_working, passes, bool(passing) and not passes, has_dead_server and not passes
-        )
+        is_lost = not application.is_working or application.name in self.broken_paths
+        return Circumstances(is_lost, passes, bool(passing) and not passes, has_dead_server and not passes)
 
     def abort(self, connection, by="agent"):
         """Destroy the server's socket."""
