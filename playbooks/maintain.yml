@@ -68,6 +68,18 @@
       register: lvs_maintain_planned
       run_once: true
 
+    - name: Say what clients will notice
+      lvs.cluster.cluster_verdict:
+        step: text
+        expected: {}
+        results: {}
+        show:
+          failure: "{{ '' if ansible_check_mode else lvs_maintain_forecast.refusal }}"
+          notes: "{{ lvs_maintain_forecast.lines }}"
+      vars:
+        lvs_maintain_forecast: "{{ lvs_maintain_planned.forecasts[inventory_hostname] | default({'refusal': '', 'lines': []}) }}"
+      when: inventory_hostname == lvs_maintain_order[0] or lvs_maintain_forecast.refusal | length > 0
+
     # All hosts pass through every round together. In each, one director of each cluster has its turn.
     - name: Run the rounds
       ansible.builtin.include_tasks: tasks/maintain/round.yml
@@ -77,7 +89,9 @@
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ ['maintained: ' ~ lvs_maintain_order | join(', then ')] + lvs_maintain_resets + lvs_maintain_judged.lines }}"
+        msg: >-
+          {{ ['maintained: ' ~ lvs_maintain_order | join(', then ')] + lvs_maintain_resets
+          + ([] if ansible_check_mode else lvs_maintain_judged.reviews[inventory_hostname] | default([])) + lvs_maintain_judged.lines }}
       when: inventory_hostname == lvs_maintain_order[-1]
 
 - name: End the maintenance

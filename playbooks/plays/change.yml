@@ -59,6 +59,10 @@
       ansible.builtin.include_tasks: ../tasks/stages/ask_servers.yml
       when: lvs_change_stage == 'ask_servers'
 
+    - name: Say what clients will notice
+      ansible.builtin.include_tasks: ../tasks/stages/forecast.yml
+      when: lvs_change_stage == 'forecast'
+
     - name: Add the new settings of the real servers
       ansible.builtin.include_tasks: ../tasks/stages/prepare.yml
       when: lvs_change_stage == 'prepare'

@@ -10,6 +10,8 @@
       revision: "{{ rollback_revision | default('') }}"
       is_check_mode: "{{ ansible_check_mode }}"
       is_protected: "{{ hostvars[inventory_hostname].lvs_protect_services is undefined and lvs_protect_services | default(false) | bool }}"
+      lvs_strict: "{{ hostvars[inventory_hostname].lvs_strict is undefined and lvs_strict | default(false) | bool }}"
+      lvs_accept_forecast: "{{ hostvars[inventory_hostname].lvs_accept_forecast is undefined and lvs_accept_forecast | default(false) | bool }}"
       accepted: "{{ lvs_accept_regressions | default([]) if hostvars[inventory_hostname].lvs_accept_regressions is undefined else [] }}"
     lvs_changes_directors: false
     lvs_changes_servers: false

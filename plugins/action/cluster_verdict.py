@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from ansible.errors import AnsibleActionFail
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.module_utils.change.untouched import Untouched
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import drain_result, ending
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import drain_result, ending, forecast
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.losses import PROTECT
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory, of_task, plain
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
@@ -19,6 +20,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health import (
     maintenance,
     preflight,
     regressions,
+    strict,
     verdict,
     witnesses,
 )
@@ -89,10 +91,53 @@ class ActionModule(ScopedAction):
             turns = {host: turn for survey in surveys for host, turn in maintenance.plan_turns(survey).items()}
             result["maintenance"] = {host: turn._asdict() for host, turn in turns.items()}
             result["probe_hosts"] = {host: of_task(task_vars or {}).list_probe_hosts(host) for host in turns}
+            result.update(_forecast_maintenance(surveys, task_vars or {}))
         if args["show"] is not None:
+            if args["show"].get("is_strict"):
+                failures = [args["show"].get("failure"), _object_strictly(surveys, task_vars or {})]
+                args["show"]["failure"] = "\n".join(filter(None, failures))
             is_required = any(name in required for name in result.get("dark", ()))
             return ending.show_result(result, args["show"], is_required=is_required)
         return {"changed": False, **result}
+
+
+def _is_set(survey: Survey, switch: str, variables: dict[str, Any]) -> bool:
+    """Return whether any director of a cluster, or the importing playbook, turns a switch on."""
+    try:
+        is_on = any(of_task(variables).is_set(host, switch) for host in survey.expected)
+    except ValueError as error:
+        raise AnsibleActionFail(str(error)) from None
+    return is_on or bool(variables.get("lvs_change", {}).get(switch))
+
+
+def _object_strictly(surveys: list[Survey], variables: dict[str, Any]) -> str:
+    """Return why `verify` fails with lvs_strict, or ''."""
+    lines = []
+    for survey in surveys:
+        if _is_set(survey, forecast.STRICT, variables) and (objections := strict.list_objections(survey)):
+            title = "the cluster" if survey.name == "default" else f"the cluster {survey.name}"
+            lines += [f"{forecast.STRICT}: {title} is not in order:", *(f"  {line}" for line in objections)]
+    return "\n".join(lines)
+
+
+def _forecast_maintenance(surveys: list[Survey], variables: dict[str, Any]) -> dict[str, object]:
+    """Return, by director, the forecast for its cluster and its refusal, and what has come true of the first one."""
+    first = plain(variables.get("lvs_maintain_planned", {}).get("forecasts", {}))
+    forecasts, reviews = {}, {}
+    for survey in (survey for survey in surveys if survey.directors):
+        order = maintenance.list_order(survey)
+        predicted = forecast.predict_maintenance(survey, order)
+        may_break = not _is_set(survey, forecast.STRICT, variables) or _is_set(survey, forecast.ACCEPT, variables)
+        refusal = "" if may_break else predicted.format_refusal()
+        for host in order:
+            forecasts[host] = {
+                "lines": predicted.format(),
+                "refusal": refusal and f"Nothing was changed: {refusal}",
+                "stations": predicted.stations,
+            }
+            if host in first:  # a reboot resets the counters, so only the last master is compared
+                reviews[host] = forecast.review(forecast.Forecast((), first[host]["stations"]), None, survey.directors)
+    return {"forecasts": forecasts, "reviews": reviews}
 
 
 def _make_surveys(args: dict[str, Any], reports: dict[str, Any]) -> list[Survey]:

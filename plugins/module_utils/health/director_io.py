@@ -9,7 +9,8 @@ import json
 import os
 import socket
 import time
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Container, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .. import network
@@ -33,6 +34,7 @@ from . import (
     facts_io,
     guessed_port,
     host_io,
+    moves,
     neighbours_io,
     present_file,
     rule_checks,
@@ -99,6 +101,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     revision, file_findings = _read_revision(options.path, digest)
     findings += file_findings
     is_floating = all(service["address"] in virtual for service in expected["services"])
+    connections = _count_connections(expected)
     return links, {
         "engine": engine,
         "revision": revision,
@@ -119,7 +122,11 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "sysctls": facts.sysctls,
         "admissions": admission.describe_director(facts.firewall or (), expected, options.ports, options.probed),
         "running": facts_io.read_running(expected, options.path, links) if engine else {},
-        "connections": _count_connections(expected),
+        "connections": {name: sum(counts.values()) for name, counts in connections.items()},
+        "server_connections": connections,
+        "sockets": _count_sockets(connections) if engine and not options.wait else {},
+        "takeovers": moves.count_takeovers(status),
+        "resets": moves.read_moves(status)["reset"],
         "dns_servers": from_dns,
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
         "inherited": director_checks.list_inherited(expected, facts, present_file.list_words(text)),
@@ -300,9 +307,17 @@ def _read_weights(expected: Requirements) -> dict[str, dict[str, int]]:
     }
 
 
-def _count_connections(expected: Requirements) -> dict[str, int]:
-    table = facts_io.read_table(expected)
-    return {name: sum(server["active_connections"] for server in servers) for name, servers in table.items()}
+def _count_connections(expected: Requirements) -> dict[str, dict[str, int]]:
+    return {
+        name: {format_endpoint(one["address"], one["port"]): one["active_connections"] for one in servers}
+        for name, servers in facts_io.read_table(expected).items()
+    }
+
+
+def _count_sockets(services: Container[str]) -> dict[str, int]:
+    """Count by address. A director that is also a real server has sockets that its services count already."""
+    own = (end for end in host_io.read_established() if f"TCP {format_endpoint(*end)}" not in services)
+    return dict(Counter(address for address, _port in own))
 
 
 def _count_other_holders(neighbours: Neighbours, links: dict[str, Link], peers: list[str]) -> dict[str, int]:

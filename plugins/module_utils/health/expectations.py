@@ -17,6 +17,17 @@ from . import client_checks
 from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
 
 MAX_RANGE_SIZE = 1024
+DEFAULTS = (
+    "advert_int",
+    "nopreempt",
+    "finish_timeout",
+    "reset_connections",
+    "redispatch",
+    "lvs_sched",
+    "sloppy_tcp",
+    "drain_timeout",
+)
+"""Those in `keywords` of a router or a service that the short form chooses, unless the user does."""
 
 
 def derive(document: model.Document) -> Requirements:
@@ -43,6 +54,8 @@ def derive(document: model.Document) -> Requirements:
             one.auth_hmac and one.auth_hmac.anti_replay != "monotonic" for one in document.vrrp_instances
         ),
         "namespace": document.net_namespace or document.net_namespace_ipvs or "",
+        "is_linked": bool(settings.peers),
+        "syncs": effective.sync_daemon(document) is not None,
     }
 
 
@@ -63,6 +76,15 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         "shared": bool(instance.active_active),
         "own_device": bool(instance.use_vmac or instance.use_ipvlan),
         "trackers": list(dict.fromkeys(_list_trackers(document, instance))),
+        "keywords": {
+            "advert_int": effective.advert_int(document, instance),
+            "nopreempt": effective.nopreempt(instance),
+            "preempt_delay": effective.preempt_delay(document, instance),
+            "finish_timeout": instance.finish_timeout or 0,
+            "reset_connections": bool(instance.reset_connections),
+            "redispatch": bool(instance.redispatch),
+            "run": bool(instance.run),
+        },
     }
     blocks = [block for block in track_check.list_checks_of(document, instance) if not is_ambiguous(document, block)]
     client_ports = map(client_checks.describe_client_port, blocks)
@@ -126,6 +148,14 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
             "weights": _list_weights(server),
             "is_persistent": bool(effective.persistence_timeout(server)),
             "limits_connections": any(real.uthreshold for real in server.server_blocks),
+            "keywords": {
+                "lvs_sched": server.lvs_sched or "wlc",
+                "sloppy_tcp": bool(server.sloppy_tcp),
+                "drain_timeout": effective.drain_timeout(server),
+                "reset_connections": bool(server.reset_connections),
+                "redispatch": effective.redispatch(server),
+                "address_hash": _describe_address_hash(server),
+            },
         }
         if server.dns_pool is not None:
             service["dns_pool"] = _derive_pool(server, server.dns_pool, port, first_key)
@@ -154,10 +184,16 @@ def _derive_pool(server: model.VirtualServer, pool: model.DnsPool, service_port:
     }
 
 
+def _describe_address_hash(server: model.VirtualServer) -> list[object]:
+    """Return all that decides which server an address gets. It is empty unless the scheduler hashes only addresses."""
+    if server.lvs_sched not in ("sh", "mh") or server.sh_port or server.mh_port:
+        return []
+    return [server.lvs_sched, *([real.address, effective.weight(server, real)] for real in server.real_servers)]
+
+
 def _list_weights(server: model.VirtualServer) -> list[int]:
-    hashes_address = server.lvs_sched in ("sh", "mh") and not (server.sh_port or server.mh_port)
     prefers_one = server.lvs_sched in ("fo", "ovf", "dh", "lblc", "lblcr")
-    if hashes_address or prefers_one or effective.persistence_timeout(server):
+    if _describe_address_hash(server) or prefers_one or effective.persistence_timeout(server):
         return []
     pool = max(server.real_servers, server.backup_real_servers, key=len)
     return [weight for real in pool if (weight := effective.weight(server, real))]

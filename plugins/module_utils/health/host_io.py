@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 COMMAND_TIMEOUT = 30
 _SEARCH_PATH = "/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin"
-_TCP_LISTEN, _UDP_UNCONNECTED = "0A", "07"
+_TCP_ESTABLISHED, _TCP_LISTEN, _UDP_UNCONNECTED = "01", "0A", "07"
 
 
 class ProbeError(Exception):
@@ -89,16 +89,25 @@ def read_local_networks() -> list[str]:
 
 def read_listeners(protocol: str) -> list[tuple[str, int]]:
     """(address, port) of the sockets that wait for clients. protocol: tcp or udp."""
-    listeners = []
+    return _read_sockets(protocol, _TCP_LISTEN if protocol == "tcp" else _UDP_UNCONNECTED)
+
+
+def read_established() -> list[tuple[str, int]]:
+    """The local address and port of each established TCP connection."""
+    return _read_sockets("tcp", _TCP_ESTABLISHED)
+
+
+def _read_sockets(protocol: str, wanted_state: str) -> list[tuple[str, int]]:
+    sockets = []
     for name in (protocol, f"{protocol}6"):
         for line in read_text(f"/proc/net/{name}").splitlines()[1:]:
             _slot, local, _remote, state, _rest = line.split(None, 4)
-            if state == (_TCP_LISTEN if protocol == "tcp" else _UDP_UNCONNECTED):
+            if state == wanted_state:
                 digits, port = local.split(":")
                 words = [int(digits[at : at + 8], 16) for at in range(0, len(digits), 8)]
                 address = ipaddress.ip_address(struct.pack(f"={len(words)}I", *words))
-                listeners.append((str(getattr(address, "ipv4_mapped", None) or address), int(port, 16)))
-    return listeners
+                sockets.append((str(getattr(address, "ipv4_mapped", None) or address), int(port, 16)))
+    return sockets
 
 
 def is_module_available(name: str) -> bool:

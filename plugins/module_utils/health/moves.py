@@ -19,6 +19,16 @@ def read_moves(status: Status | None) -> Moves:
     return (peers.get("moves") if peers else None) or {"finishing": {}, "reset": {}, "passing": {}, "obstacle": ""}
 
 
+def count_takeovers(status: Status | None) -> dict[str, int]:
+    """Return how often the agent has become the master of each VIP."""
+    vrrp = status.get("vrrp") if status else None
+    return {
+        address.partition("/")[0]: instance["counters"].get("became_master", 0)
+        for instance in (vrrp["instances"].values() if vrrp else ())
+        for address in (*instance["virtual_ipaddress"], *instance["virtual_ipaddress_excluded"])
+    }
+
+
 def list_unfinished(status: Status | None) -> list[str]:
     """Return a sentence for each VIP whose connections the host still finishes."""
     sentences = []

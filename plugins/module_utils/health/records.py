@@ -9,11 +9,14 @@ Expectations and reports travel as JSON between the controller and the hosts, so
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple, TypedDict
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 from .. import network
 from ..problems import declaration, finding
 from ..service_key import ServiceKey
+
+if TYPE_CHECKING:
+    from ..status_types import ResetConnections
 
 ERROR, WARNING = declaration.ERROR, declaration.WARNING
 Finding = finding.Finding
@@ -47,7 +50,7 @@ class _RouterOptions(TypedDict, total=False):
 
 class Router(_RouterOptions):
     """A virtual router. shared: active_active. own_device: it has a macvlan or ipvlan. trackers: those that are
-    expected to be up, as `script NAME`."""
+    expected to be up, as `script NAME`. keywords: the values in effect that the forecast needs."""
 
     name: str
     interface: str
@@ -59,6 +62,7 @@ class Router(_RouterOptions):
     shared: bool
     own_device: bool
     trackers: list[str]
+    keywords: dict[str, Any]
 
 
 class Server(TypedDict):
@@ -141,7 +145,7 @@ class Service(_ServiceOptions):
     only with ports: the first and last of each range. suspended: with ha_suspend, only the holder runs its checks.
     snat: the source address that the real servers see, MASQUERADE for the director's own, '' for the client's.
     weights: those of the servers that one client can reach in turn; empty if all its requests may go to one.
-    label: its snmp_name, or ''."""
+    label: its snmp_name, or ''. keywords: the values in effect that the forecast needs."""
 
     name: str
     label: str
@@ -158,6 +162,7 @@ class Service(_ServiceOptions):
     weights: list[int]
     is_persistent: bool
     limits_connections: bool
+    keywords: dict[str, Any]
 
 
 class Requirements(TypedDict):
@@ -167,7 +172,7 @@ class Requirements(TypedDict):
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
     scripts: the program of each vrrp_script, if it is given by its full path.
     ranges: protocol, address and port of all services in the ranges of groups, of which `services` has the first only.
-    static_addresses: those of static_ipaddress.
+    static_addresses: those of static_ipaddress. is_linked: it has a peer link. syncs: it has a sync daemon.
     """
 
     routers: list[Router]
@@ -183,11 +188,15 @@ class Requirements(TypedDict):
     routed: bool
     needs_clock: bool
     namespace: str
+    is_linked: bool
+    syncs: bool
 
 
 class _OfShortForm(TypedDict, total=False):
     derived_vrids: list[str]
     """The VIPs for which the user has chosen no VRID."""
+    written: list[str]
+    """Those of expectations.DEFAULTS that the user has written anywhere."""
 
 
 class Description(_OfShortForm):
@@ -277,6 +286,14 @@ class _OptionalReport(TypedDict, total=False):
     """By service, the addresses of the servers that fail their checks and are kept in service."""
     new_servers: list[str]
     """The servers that its present file lacks, as `str(Member)`."""
+    server_connections: dict[str, dict[str, int]]
+    """The active connections, in the layout of `table`."""
+    sockets: dict[str, int]
+    """The established TCP connections of the host's own programs, by its address. Those of a service are left out."""
+    takeovers: dict[str, int]
+    """By VIP, how often the agent has become its master."""
+    resets: dict[str, ResetConnections]
+    """By VIP, the connections that did not finish when it last left."""
 
 
 class DirectorReport(_OptionalReport):

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, is_nested
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import losses, progress, real_servers
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import forecast, losses, progress, real_servers
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import (
     FORCE,
@@ -92,12 +92,19 @@ def _find_refusal(change: Change, cluster: Cluster) -> str:
         progress.plan_turns(cluster)
     except RefusalError as error:
         return str(error)
-    if not cluster.is_protected:
-        return ""
     # A short interruption is no reason to refuse the rollback that ends an outage.
     if cluster.is_rollback and any(director.was_failing for director in cluster.directors.values()):
-        cluster = replace(cluster, force=True)
-    return describe_losses(change, cluster)
+        cluster = replace(cluster, force=True, accepts_forecast=True)
+    lost = describe_losses(change, cluster) if cluster.is_protected else ""
+    broken = "" if change.is_check_mode else describe_breakage(change, cluster)
+    return "\n".join(filter(None, [lost, broken]))
+
+
+def describe_breakage(change: Change, cluster: Cluster) -> str:
+    """Say which connections the play would break although lvs_strict forbids that, or return ''."""
+    if not cluster.is_strict or cluster.accepts_forecast or not change.changes_directors:
+        return ""
+    return forecast.predict_change(cluster).format_refusal()
 
 
 def _suggest_two_plays(director: Director) -> str:

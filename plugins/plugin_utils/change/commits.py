@@ -38,6 +38,12 @@ def plan_end_of_interrupted_change(change: Change) -> Requests:
     return requests
 
 
+def has_turns(change: Change) -> bool:
+    """Return whether any director gets a turn, provided that the real servers can be prepared."""
+    clusters = admission.decide(change, is_prepared=False).admitted.values()
+    return change.changes_directors and any(map(progress.plan_turns, clusters))
+
+
 def plan_turns(change: Change) -> Requests:
     """Return the turns of all directors, in order. A cluster gets no more turns once a director has rejected one."""
     if not change.changes_directors:

@@ -11,7 +11,9 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.plugin_utils import scope
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     admission,
+    commits,
     examination,
+    forecast,
     renewal,
     report,
     stages,
@@ -91,10 +93,23 @@ def _dump_request(change: Change, request: Request) -> dict[str, object]:
     return {"method": method, "leaves": request.leaves, "hands_over": request.hands_over, "change": options}
 
 
+def _dump_ending(change: Change) -> dict[str, object]:
+    notes = [*report.list_behaviour(change), *summary.summarize(change), *report.list_review(change)]
+    return {
+        "failure": "\n".join(filter(None, [report.format_failure(change), summary.describe_drift(change)])),
+        "notes": notes + report.list_notes(change),
+    }
+
+
 def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
     """Return the keys of lvs_plan that only this stage has: its texts, and whose reports it judges."""
+    if stage is Stage.FORECAST:
+        return {"forecast": report.list_forecast(change)}
     if stage is Stage.SHOW_ORDER:
-        return {"text": report.format_order(change), "warnings": report.list_warnings(change)}
+        has_removal = any(server.leaves for server in change.servers.values())
+        is_idle = not (commits.has_turns(change) or has_removal or report.list_failed_clusters(change))
+        text = report.format_order(change) + (f"\n{forecast.NOTHING}" if is_idle else "")
+        return {"text": text, "warnings": report.list_warnings(change)}
     if stage is Stage.TURN:
         return {"serial": "100%" if report.may_change_together(change) else "1"}
     if stage is Stage.JUDGE:
@@ -104,17 +119,12 @@ def _dump_details(change: Change, stage: Stage) -> dict[str, object]:
             "untouched": {name: parts.dump() for name, parts in examination.find_untouched(change).items()},
         }
     if stage is Stage.REPORT:
-        return {
-            "failure": report.format_failure(change),
-            "notes": report.list_behaviour(change) + summary.summarize(change) + report.list_notes(change),
-            "hosts": [],
-        }
+        return {**_dump_ending(change), "hosts": []}
     if stage is Stage.VERDICT:
         servers = [host for host, server in change.servers.items() if server.is_examined]
         others = [host for host in (*servers, *change.probe_hosts) if host not in change.directors]
         return {
-            "failure": report.format_failure(change),
-            "notes": report.list_behaviour(change) + summary.summarize(change) + report.list_notes(change),
+            **_dump_ending(change),
             "advice": report.list_advice(change),
             "hosts": list(dict.fromkeys([*examination.list_judged_directors(change), *others])),
             "has_changed": examination.has_changed(change),

@@ -31,6 +31,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, Router
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import RemovedServer
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.frontends import Frontend
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.witnesses import Witnesses
@@ -58,6 +59,7 @@ class Stage(enum.Enum):
     RENEW = "renew"
     ASK_DIRECTORS = "ask_directors"
     ASK_SERVERS = "ask_servers"
+    FORECAST = "forecast"
     PREPARE = "prepare"
     UNPACK = "unpack"
     SHARE = "share"
@@ -140,6 +142,9 @@ class Director:
     responding: the addresses that have served a request.
     untested: see frontends.find_untested.
     stored_frontends: in a rollback, those of each stored revision.
+    old_file, new_file, stored_files: what it runs, what the cluster configuration gives it, and each stored revision.
+    new_engine: that of the cluster configuration.
+    report, last_report: its reports before and after the turns.
     """
 
     is_selected: bool = True
@@ -172,6 +177,12 @@ class Director:
     responding: frozenset[str] = frozenset()
     untested: Mapping[str, Sequence[str]] = field(default_factory=dict)
     stored_frontends: Mapping[str, frozenset[Frontend]] = field(default_factory=dict)
+    old_file: Requirements | None = None
+    new_file: Requirements | None = None
+    stored_files: Mapping[str, Requirements] = field(default_factory=dict)
+    new_engine: str = "agent"
+    report: DirectorReport | None = None
+    last_report: DirectorReport | None = None
     outcomes: Mapping[Stage, Outcome] = field(default_factory=dict)
 
     @property
@@ -281,6 +292,8 @@ class Cluster:
     accepted: lvs_accept_regressions.
     named_revision: rollback_revision.
     behaviour: the lines that say what the cluster configuration makes it do by itself.
+    is_strict, accepts_forecast: lvs_strict and lvs_accept_forecast.
+    written: in the short form, those of its defaults that the user has chosen.
     """
 
     directors: Mapping[str, Director]
@@ -296,6 +309,9 @@ class Cluster:
     named_revision: str = ""
     accepted: tuple[str, ...] = ()
     behaviour: tuple[str, ...] = ()
+    is_strict: bool = False
+    accepts_forecast: bool = False
+    written: Sequence[str] | None = None
 
     @property
     def is_selected(self) -> bool:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     admission,
+    forecast,
     losses,
     progress,
     real_servers,
@@ -46,6 +47,30 @@ def format_order(change: Change) -> str:
             lines.append(_label(change, name) + (" and " if may_change_together(change) else ", then ").join(turns))
     lines += [f"{_label(change, name)}refused; the reason follows at the end" for name in refusals]
     return "\n".join(lines) or "no director needs a change"
+
+
+def list_forecast(change: Change) -> list[str]:
+    """Return what clients will notice, for each cluster whose directors get a turn."""
+    lines = []
+    for name, cluster in admission.decide(change, is_prepared=False).admitted.items():
+        if change.changes_directors and progress.plan_turns(cluster):
+            heading, *others = forecast.predict_change(cluster).format()
+            lines += [_label(change, name) + heading, *others]
+            if admission.describe_breakage(change, cluster) and change.is_check_mode:
+                lines.append(f"  {forecast.STRICT} will stop the play, unless it has -e {forecast.ACCEPT}=true")
+    return lines
+
+
+def list_review(change: Change) -> list[str]:
+    """Return for the summary what has come true of the forecast, or with --check the forecast itself."""
+    if change.is_check_mode:
+        return list_forecast(change)
+    lines = []
+    for name, cluster in admission.decide(change).admitted.items():
+        if progress.list_changed(cluster) or any(one.leaves and one.has_finished for one in cluster.directors.values()):
+            review = forecast.review_change(cluster)
+            lines += [_label(change, name) + heading for heading in review[:1]] + review[1:]
+    return lines
 
 
 def list_warnings(change: Change) -> list[str]:

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads the records of a change from the variables that its plays have set; pure.
 
+Long because it is the one place that knows these variables.
+
 | variable | set by | has |
 |---|---|---|
 | lvs_change | the first play | the kind of change, the named clusters, and the time that tells it from an earlier one |
@@ -28,7 +30,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptan
 from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import DirectorStanding, load_routers
 from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import frontends, progress
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import forecast, frontends, progress
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.outcomes import Variables, dump_outcomes, load_outcome
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
@@ -246,6 +248,7 @@ class Run:
             pooled=self._list_pooled(name, hosts),
             named_revision=str(self._begun.get("revision", "")),
             behaviour=tuple(self._check.get("behaviour", {}).get(name, ())),
+            written=self._check.get("expected", {}).get(name, {}).get("written"),
         )
         return self._add_protection(cluster)
 
@@ -281,13 +284,21 @@ class Run:
         completed = {}
         for host, director in directors.items():
             inspection = self._read(host, "lvs_inspection")
-            running, stored = plain(inspection.get("expected")), inspection.get("stored", {})
+            running, stored = plain(inspection.get("expected")), plain(inspection.get("stored", {}))
             wanted = plain(configured.get(host))
             if self.kind is not Kind.ROLLBACK and not director.revision:
                 running = None  # its configuration is in `vars` of the play, so only its turn can compare
             report = self._read_before(cluster, host).get("report", {}).get("director")
+            keeps_file = director.leaves or (bool(director.revision) and not director.has_new_file)
+            described = self._read_shared("lvs_running_clusters").get(cluster, {})
             completed[host] = replace(
                 director,
+                old_file=running or (wanted if keeps_file else None),
+                new_file=wanted or plain(described.get("directors", {}).get(host)),
+                stored_files=stored,
+                new_engine=str(self._read(host, "lvs_health_first").get("engine", "agent")),
+                report=report,
+                last_report=self._read(host, "lvs_health_probed").get("report", {}).get("director"),
                 working=frontends.select_working(running, report, measurements) if running and report else {},
                 frontends=frontends.list_frontends(wanted) if wanted else frozenset(),
                 running_frontends=frontends.list_frontends(running) if running else frozenset(),
@@ -295,12 +306,12 @@ class Run:
                 untested=frontends.find_untested(running, wanted, probed, examined, report)
                 if running and wanted
                 else {},
-                stored_frontends={name: frontends.list_frontends(plain(expected)) for name, expected in stored.items()},
+                stored_frontends={name: frontends.list_frontends(expected) for name, expected in stored.items()},
             )
         return completed
 
     def _add_protection(self, cluster: Cluster) -> Cluster:
-        """Add lvs_protect_services and lvs_accept_regressions. The setting of any director counts for its cluster."""
+        """Add the variables that refuse or accept a change. The setting of any director counts for its cluster."""
         accepted: list[str] = []
         for host in cluster.directors:
             names = plain(self._inventory.variables(host).get(acceptance.VARIABLE) or [])
@@ -308,6 +319,10 @@ class Run:
                 accepted += names
         try:
             is_protected = any(map(self._inventory.protects_services, cluster.directors))
+            is_strict, accepts_forecast = (
+                self._begun.get(switch) or any(self._inventory.is_set(host, switch) for host in cluster.directors)
+                for switch in (forecast.STRICT, forecast.ACCEPT)
+            )
         except ValueError as error:  # a mistyped value must not turn the protection off
             return replace(cluster, refusal=cluster.refusal or str(error))
         # `vars` of import_playbook are not in the inventory.
@@ -315,6 +330,7 @@ class Run:
         if not acceptance.find_error(of_play):
             accepted += plain(of_play)
         is_protected = is_protected or bool(self._begun.get("is_protected"))
+        cluster = replace(cluster, is_strict=bool(is_strict), accepts_forecast=bool(accepts_forecast))
         return replace(cluster, is_protected=is_protected, accepted=tuple(dict.fromkeys(accepted)))
 
     def _read_director(self, host: str, outcomes: Mapping[Stage, Outcome], regression: str, key: str) -> Director:

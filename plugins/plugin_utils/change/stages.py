@@ -64,6 +64,11 @@ def _choose_any_host(change: Change) -> Requests:
     return dict.fromkeys(hosts[:1])
 
 
+def _plan_forecast(change: Change) -> Requests:
+    """Show the forecast before the first change. Without a turn, the order of the directors says that there is none."""
+    return _choose_any_host(change) if commits.has_turns(change) else {}
+
+
 def _plan_report(change: Change) -> Requests:
     """Choose the host that shows the result. Ansible marks it as failed, so prefer one that has caused a failure."""
     reached = change.reached_hosts
@@ -96,6 +101,7 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.RENEW, queries.plan_new_baseline),
         Row(Stage.ASK_DIRECTORS, queries.plan_query_of_skipped_directors),
         Row(Stage.ASK_SERVERS, queries.plan_query_of_skipped_servers),
+        Row(Stage.FORECAST, _plan_forecast),
         Row(Stage.PREPARE, preparation.plan_new_settings),
         Row(Stage.UNPACK, preparation.plan_unpacking),
         Row(Stage.SHARE, preparation.plan_sharing),

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, report
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import forecast, progress, report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
 
 if TYPE_CHECKING:
@@ -61,6 +61,28 @@ def summarize(change: Change) -> list[str]:
     for (text, own_edits), hosts in groups.items():
         lines += [f"{', '.join(hosts)}: {text}", *(f"  {edit}" for edit in own_edits)]
     return lines
+
+
+def describe_drift(change: Change) -> str:
+    """Return why --check fails with lvs_strict, or ''. A rollback does not compare with the configuration."""
+    strict = [cluster for cluster in change.clusters.values() if cluster.is_strict and not cluster.is_excluded]
+    if not change.is_check_mode or change.kind is Kind.ROLLBACK:
+        return ""
+    hosts = []
+    for cluster in strict:
+        hosts += [host for host, one in cluster.directors.items() if one.has_finished and _would_change(one)]
+    for host, server in change.servers.items():
+        is_member = any(cluster.settings.get(host) for cluster in strict)
+        is_idle = not any(cluster.settings.get(host) for cluster in change.clusters.values())
+        if (is_member or (strict and is_idle)) and any(outcome.is_changed for outcome in server.outcomes.values()):
+            hosts.append(host)
+    if not hosts:
+        return ""
+    return f"{forecast.STRICT}: these hosts differ from the configuration: {', '.join(dict.fromkeys(hosts))}"
+
+
+def _would_change(director: Director) -> bool:
+    return bool(director.parts) if director.leaves else bool(_describe_turn(director))
 
 
 def _list_edits(change: Change) -> dict[str, tuple[str, ...]]:

@@ -165,6 +165,10 @@ class Inventory:
         """Return the value of one of the variables that the short form turns on. Raises ValueError."""
         return self._read_switch(director, switch, default=self.is_short(director))
 
+    def is_set(self, director: str, switch: str) -> bool:
+        """Return the value of a variable that is false by default. Raises ValueError."""
+        return self._read_switch(director, switch, default=False)
+
     def is_short(self, director: str) -> bool:
         """Return whether a director's configuration has the short form. A rollback works without reading it."""
         try:

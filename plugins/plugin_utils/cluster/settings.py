@@ -19,6 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.real_server import req
 
 _ROLES = Path(__file__).parents[3] / "roles"
 OF_PLAYBOOKS = {
+    "lvs_accept_forecast": {"type": "bool"},
     "lvs_clusters": {"type": "list"},
     "lvs_find_real_servers": {"type": "bool"},
     "lvs_ignore_findings": {"type": "list"},
@@ -27,6 +28,7 @@ OF_PLAYBOOKS = {
     "lvs_probe_hosts": {"type": "list"},
     "lvs_real_server": {"type": "dict"},
     "lvs_require_serving": {"type": "bool"},
+    "lvs_strict": {"type": "bool"},
     "lvs_verify_ports": {"type": "list"},
 }
 """The settings that no role declares, in the form of an argument specification."""

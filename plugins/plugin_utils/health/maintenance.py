@@ -43,13 +43,18 @@ class Turn(NamedTuple):
     outages: list[str]
 
 
-def plan_turns(survey: Survey) -> dict[str, Turn]:
-    """Return the turn of each examined director.
+def list_order(survey: Survey) -> list[str]:
+    """Return the examined directors in the order of their turns.
 
     One in standby is first, because it is no successor. Masters are last, so that their VIPs move only once.
     """
     holders = handover.order_directors([survey]).holders
-    order = sorted(survey.directors, key=lambda host: (not _is_standing_by(survey, host), host in holders))
+    return sorted(survey.directors, key=lambda host: (not _is_standing_by(survey, host), host in holders))
+
+
+def plan_turns(survey: Survey) -> dict[str, Turn]:
+    """Return the turn of each examined director."""
+    order = list_order(survey)
     judged = verdict.judge_cluster(survey, after_change=True)
     outages = _list_outages(judged)
     faults = [*outages, *_list_other_errors(judged)]

@@ -54,8 +54,16 @@ def describe_clusters(
         # A skipped director has no digest, and its configuration may be unreadable.
         host = next((host for host, digest in cluster["digests"].items() if digest), None)
         if host is not None and inventory.is_short(host):
-            cluster["derived_vrids"] = derive.expand(inventory.description(host), host, inventory).derived_vrids
+            description = inventory.description(host)
+            cluster["derived_vrids"] = derive.expand(description, host, inventory).derived_vrids
+            cluster["written"] = [word for word in expectations.DEFAULTS if _has_key(description, word)]
     return clusters
+
+
+def _has_key(value: object, key: str) -> bool:
+    if isinstance(value, dict):
+        return key in value or _has_key(list(value.values()), key)
+    return isinstance(value, list) and any(_has_key(item, key) for item in value)
 
 
 class Survey:

@@ -1,0 +1,197 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The forecast of what clients will notice of a play, its refusal by lvs_strict, and what came true of it; pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils.health.expectations import DEFAULTS
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, vip_routes
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.notices import Notice, list_notices
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Node
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Nodes, Steps
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
+
+STRICT, ACCEPT = "lvs_strict", "lvs_accept_forecast"
+NOTHING = "Forecast: clients will notice nothing."
+DIFFERENCE = "NOT AS FORECAST"
+MAX_NOTICES = 12
+
+Reports = Mapping[str, "DirectorReport"]
+
+
+class Forecast(NamedTuple):
+    """stations: the masters of each VIP in turn; '' stands for its removal. defaults: those that change unasked."""
+
+    notices: Sequence[Notice] = ()
+    stations: Mapping[str, Sequence[str]] = {}
+    defaults: Sequence[str] = ()
+
+    @property
+    def breaks(self) -> bool:
+        """Whether connections end against their will."""
+        return any(notice.breaks for notice in self.notices)
+
+    def format(self) -> list[str]:
+        """Return its lines, with what breaks first."""
+        texts = [notice.text for notice in sorted(self.notices, key=lambda notice: not notice.breaks)]
+        if len(texts) > MAX_NOTICES:
+            texts[MAX_NOTICES:] = [f"and {len(texts) - MAX_NOTICES} more"]
+        heading = "Forecast of what clients will notice:" if texts else NOTHING
+        return [heading, *(f"  {text}" for text in (*texts, *self.defaults))]
+
+    def format_refusal(self) -> str:
+        """Return why lvs_strict stops the play, or ''."""
+        if not self.breaks:
+            return ""
+        lines = Forecast([notice for notice in self.notices if notice.breaks]).format()[1:]
+        remedy = f"  help: {STRICT} is set. If this is intended, run the play again with -e {ACCEPT}=true"
+        return "\n".join(["the forecast says that connections break:", *lines, remedy])
+
+
+def predict(nodes: Nodes, steps: Steps) -> Forecast:
+    """Return the forecast for directors that take these steps."""
+    routes = vip_routes.follow(nodes, steps)
+    return Forecast(list_notices(nodes, steps, routes), {route.vip: route.stations for route in routes})
+
+
+def predict_change(cluster: Cluster) -> Forecast:
+    """Return the forecast for site, upgrade or rollback. Raises RefusalError."""
+    directors, turns = cluster.directors, progress.plan_turns(cluster)
+    if not turns:
+        return Forecast()
+    nodes = {host: _describe_start(director) for host, director in directors.items()}
+    steps = []
+    for host, step in turns.items():
+        director = directors[host]
+        file, engine = (None, "") if director.leaves else (director.new_file, director.new_engine)
+        if step.restore:
+            file, engine = director.stored_files.get(step.restore.id), step.restore.engine or nodes[host].engine
+        is_running = director.initial is not None and bool(director.initial.engine)
+        if is_running and (nodes[host].file is None or (file is None and not director.leaves)):
+            return Forecast([Notice(f"it is not known, because the play cannot compare the files of {host}")])
+        steps.append(
+            (host, replace(nodes[host], file=file, engine=engine, held=step.hold.instances if step.hold else ()))
+        )
+    forecast = predict(nodes, steps)
+    if cluster.written is None:
+        return forecast
+    return forecast._replace(defaults=_list_new_defaults(nodes, steps, cluster.written))
+
+
+def _describe_start(director: Director) -> Node:
+    standing = director.initial
+    if standing is None:  # a director that the play is meant for and has not reached is dead
+        return Node(None if director.is_selected else director.new_file)
+    return Node(director.old_file if standing.engine else None, standing.engine, standing.holds, director.report)
+
+
+def predict_maintenance(survey: Survey, order: Sequence[str]) -> Forecast:
+    """Return the forecast for directors that stand by in this order, each until its work is done."""
+    nodes = {host: Node(file) for host, file in survey.expected.items()}
+    for host, report in survey.directors.items():
+        nodes[host] = Node(nodes[host].file if report["engine"] else None, report["engine"], report["holds"], report)
+    steps = [(host, replace(nodes[host], is_standby=is_standby)) for host in order for is_standby in (True, False)]
+    return predict(nodes, steps)
+
+
+def _index_keywords(file: Requirements | None) -> dict[str, Mapping[str, Any]]:
+    if file is None:
+        return {}
+    vips = {item["address"]: router["keywords"] for router in file["routers"] for item in router["addresses"]}
+    return {**vips, **{service["name"]: service["keywords"] for service in file["services"]}}
+
+
+def _list_new_defaults(nodes: Nodes, steps: Steps, written: Collection[str]) -> list[str]:
+    """Name the keywords of remaining VIPs and services that change, although the short form does not have them."""
+    subjects: dict[str, dict[str, None]] = {}
+    for host, after in steps:
+        earlier = _index_keywords(nodes[host].file)
+        for name, now in _index_keywords(after.file).items():
+            was = earlier.get(name, now)
+            for word in DEFAULTS:
+                if word not in written and was.get(word) != now.get(word):
+                    change = f"{word} will change from {_format_value(was[word])} to {_format_value(now[word])}"
+                    subjects.setdefault(change, {})[name] = None
+    return [f"the default of {change} for {list_names(list(names))}" for change, names in subjects.items()]
+
+
+def _format_value(value: object) -> str:
+    return f"{value:g}" if isinstance(value, float) else str(value).lower()
+
+
+def review_change(cluster: Cluster) -> list[str]:
+    """Say what has happened to the clients of a cluster whose directors have taken their turns."""
+    directors = cluster.directors
+    before = {host: director.report for host, director in directors.items() if director.report}
+    after = {host: director.last_report for host, director in directors.items() if director.last_report}
+    waits = [director.outcomes.get(Stage.WAIT, Outcome()) for director in directors.values()]
+    removed = [server for wait in waits for server in wait.removed]
+    lines = []
+    for server in removed:
+        if server["cut_by"] == "failure":
+            lines.append(
+                f"{DIFFERENCE}: a removed server of {server['service']} failed before its clients had finished"
+            )
+    return review(predict_change(cluster), before, after, lines)
+
+
+def review(forecast: Forecast, before: Reports | None, after: Reports, differences: Sequence[str] = ()) -> list[str]:
+    """Say what the reports after a play show of the VIPs, and mark what the forecast did not have.
+
+    before: the reports whose counters those are compared with. None: only the masters are compared.
+    """
+    if not after or not forecast.stations:
+        return []
+    vips: dict[str, list[str]] = {}
+    for vip, stations in forecast.stations.items():
+        for text in _review_vip(vip, stations, after if before is None else before, after, breaks=forecast.breaks):
+            vips.setdefault(text, []).append(vip)
+    lines = [text.replace("{}", f"VIP {list_names(names)}", 1) for text, names in vips.items()]
+    if not lines and not differences:
+        return ["As forecast, no VIP has moved."]
+    return ["What has happened:", *(f"  {line}" for line in (*lines, *differences))]
+
+
+def _review_vip(vip: str, stations: Sequence[str], before: Reports, after: Reports, *, breaks: bool) -> Iterator[str]:
+    """Yield sentences in which `{}` stands for the VIP."""
+    first, last = stations[0], stations[-1]
+    holder = next((host for host, report in after.items() if vip in report["holds"]), "")
+    if not holder and last not in after:
+        if not last:
+            yield "{} has gone, as forecast"
+        return  # the director that should have it was not examined
+
+    def count_takeovers(report: DirectorReport | None) -> int:
+        return report.get("takeovers", {}).get(vip, 0) if report else 0
+
+    takers = [host for host in after if count_takeovers(after[host]) > count_takeovers(before.get(host))]
+    visited = [host for host in takers if host not in (first, holder)]
+    is_as_forecast = holder == last and set(visited) <= set(stations)
+    if not holder:
+        text = "no examined director has {}"
+    elif visited or holder != first:
+        text = f"{{}} has moved from {first} {', then '.join(f'to {host}' for host in (*visited, holder))}"
+    else:
+        text = f"{{}} is on {first}"
+    if not is_as_forecast:
+        yield f"{DIFFERENCE}: {text}; the forecast had {', then '.join(filter(None, stations))}"
+    elif len(stations) > 1:
+        yield f"{text}, as forecast"
+    for host, report in after.items():
+        reset = report.get("resets", {}).get(vip)
+        earlier = before[host].get("resets", {}).get(vip) if host in before else None
+        if reset and reset != earlier:
+            is_foreseen = breaks or (host in stations[:-1] and "finish_timeout" in reset["reason"])
+            count = format_count(reset["connections"], "connection")
+            yield f"{'' if is_foreseen else f'{DIFFERENCE}: '}{host} has reset {count} of {{}}, because {reset['reason']}"
