@@ -546,6 +546,7 @@ tiers:
   tests/lab/safe/test_busy_pair.py: soak
   tests/lab/safe/test_change_matrix.py: soak
   tests/lab/safe/test_first_install.py: {"*": soak, "test_if_one_director_rejects_*[d1]": all}
+  tests/lab/safe/test_forecast_plays.py: soak
   tests/lab/safe/test_hand_over.py: soak
   tests/lab/safe/test_interruption_matrix.py: soak
   tests/lab/safe/test_maintenance.py: soak

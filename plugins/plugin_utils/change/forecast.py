@@ -193,5 +193,6 @@ def _review_vip(vip: str, stations: Sequence[str], before: Reports, after: Repor
         earlier = before[host].get("resets", {}).get(vip) if host in before else None
         if reset and reset != earlier:
             is_foreseen = breaks or (host in stations[:-1] and "finish_timeout" in reset["reason"])
+            mark = "" if is_foreseen else f"{DIFFERENCE}: "
             count = format_count(reset["connections"], "connection")
-            yield f"{'' if is_foreseen else f'{DIFFERENCE}: '}{host} has reset {count} of {{}}, because {reset['reason']}"
+            yield f"{mark}{host} has reset {count} of {{}}, because {reset['reason']}"

@@ -45,7 +45,7 @@ def edited(files, old, new):
 
 def read(text):
     reading = conf.read(text, "keepalived.conf")
-    assert not reading.errors
+    assert {error.code for error in reading.errors} <= {"agent-word"}  # only keepalived needs the prefix
     return reading.document
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.strict import list_objections
+
 from health.clusters import VIP, Cluster
 
 NO_BACKUP = f"no-backup: no director could take over {VIP}: "
