@@ -49,6 +49,18 @@
       when: lvs_drain_answers | selectattr('refused', 'defined') | list != []
       run_once: true
 
+    - name: Say what clients will notice
+      lvs.cluster.cluster_verdict:
+        step: text
+        expected: {}
+        results: {}
+        show:
+          drain_forecast:
+            server: "{{ drain_server }}"
+            state: "{{ drain_state | default('drained') }}"
+            results: "{{ lvs_drain_answers }}"
+      run_once: true
+
     - name: Move the clients that keep their connections
       when: lvs_drain_units is truthy
       block:

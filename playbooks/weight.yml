@@ -54,6 +54,11 @@
       when: lvs_weight_answers | selectattr('refused', 'defined') | list != []
       run_once: true
 
+    - name: Say what clients will notice
+      ansible.builtin.debug:
+        msg: "Forecast: open connections will go on, and only new ones will follow the weight."
+      run_once: true
+
     - name: Change the weight of the real server
       lvs.cluster.real_server_weight: *weight_asked
       when: lvs_weight_seen.real_servers is not defined

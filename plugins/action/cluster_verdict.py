@@ -66,6 +66,8 @@ class ActionModule(ScopedAction):
                 texts["notes"] = drain_result.describe_drain(
                     **texts["drain"], is_check_mode=bool(self._task.check_mode)
                 )
+            if "drain_forecast" in texts:
+                texts["notes"] = forecast.predict_drain(**texts["drain_forecast"]).format()
             return ending.show_result({}, texts, is_required=False)
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         unprivileged = preflight.check_privileges(reports)

@@ -37,6 +37,6 @@
     results: {}
     show:
       failure: "{{ hostvars['localhost'].lvs_maintain_plan.refusal }}"
-      notes: "{{ hostvars['localhost'].lvs_maintain_plan.notes }}"
+      notes: "{{ hostvars['localhost'].lvs_maintain_plan.notes + hostvars['localhost'].lvs_maintain_plan.forecast }}"
   when: hostvars['localhost'].lvs_maintain_plan.refusal | length > 0 or maintain_servers is defined
   run_once: true

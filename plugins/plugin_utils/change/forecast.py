@@ -12,7 +12,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.expectations im
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, vip_routes
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.notices import Notice, list_notices
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.notices import Notice, list_notices, name_connections
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Node
 
@@ -103,6 +103,20 @@ def predict_maintenance(survey: Survey, order: Sequence[str]) -> Forecast:
         nodes[host] = Node(nodes[host].file if report["engine"] else None, report["engine"], report["holds"], report)
     steps = [(host, replace(nodes[host], is_standby=is_standby)) for host in order for is_standby in (True, False)]
     return predict(nodes, steps)
+
+
+def predict_drain(server: str, state: str, results: Sequence[Mapping[str, Any]]) -> Forecast:
+    """Return the forecast for the playbook `drain`. results: those of real_server_state in check mode."""
+    if state == "serving" or not any(result.get("changed") for result in results):
+        return Forecast()
+    count = max(int(result.get("active", 0)) for result in results)  # a backup has copies of the master's
+    return Forecast([Notice(f"{server} will get no new clients; {name_connections(count)} will go on")])
+
+
+def predict_roll(counts: Mapping[str, int], seconds: int) -> Forecast:
+    """Return the forecast for the maintenance of real servers. counts: the open connections of each."""
+    fate = f"may finish for {seconds} s, and your tasks may cut the rest"
+    return Forecast([Notice(f"{host} will be drained; {name_connections(n)} {fate}") for host, n in counts.items()])
 
 
 def _index_keywords(file: Requirements | None) -> dict[str, Mapping[str, Any]]:

@@ -51,7 +51,8 @@ def list_notices(nodes: Nodes, steps: Steps, routes: Sequence[Route]) -> list[No
     return notices
 
 
-def _name_connections(count: int | None, whose: str = "its") -> str:
+def name_connections(count: int | None, whose: str = "its") -> str:
+    """Return the subject of a sentence about connections. count None: it is not known."""
     if count is None:
         return f"{whose} open connections"
     return f"{whose} {format_count(count, 'open connection')}" if count else f"{whose} connections (none is open now)"
@@ -84,14 +85,14 @@ def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
     parts = []
     if _is_floating(nodes, route):
         fate = _choose_worst([_judge_local(move, route.vip) for move in route.moves])
-        parts.append(fate._replace(text=f"{_name_connections(_count_local(first, vips), whose)} {fate.text}"))
+        parts.append(fate._replace(text=f"{name_connections(_count_local(first, vips), whose)} {fate.text}"))
     counts: dict[Notice, int] = {}
     for service in _list_services(first, vips) if route.master else ():
         if service["protocol"] != "UDP":
             fate = _choose_worst([_judge_balanced(move, service) for move in route.moves])
             counts[fate] = counts.get(fate, 0) + _count_connections(first, service)
     for fate, count in counts.items():
-        connections = _name_connections(count if first.report else None, whose)
+        connections = name_connections(count if first.report else None, whose)
         parts.append(fate._replace(text=f"through the director, {connections} {fate.text}"))
     breaks = any(part.breaks for part in parts)
     if not breaks and all(move.cause is Cause.RESTART for move in route.moves):
@@ -202,13 +203,13 @@ def _describe_service(old: Service, before: Node, after: Node) -> Iterator[Notic
         return  # it serves nobody
     new = next((one for one in (after.file["services"] if after.file else ()) if one["name"] == name), None)
     if new is None:
-        yield Notice(f"{name} will go; {_name_connections(count)} {_CUT.text}", breaks=True)
+        yield Notice(f"{name} will go; {name_connections(count)} {_CUT.text}", breaks=True)
         return
     ports = {port for first, last in old["ports"] for port in range(first, last + 1)}
     if ports.difference(*(range(first, last + 1) for first, last in new["ports"])):
         yield Notice(f"{name} will lose ports, whose connections {_CUT.text}", breaks=True)
     if old["snat"] != new["snat"]:
-        yield Notice(f"{name} will change its snat; {_name_connections(count)} may break", breaks=True)
+        yield Notice(f"{name} will change its snat; {name_connections(count)} may break", breaks=True)
     yield from _describe_servers(old, new, before, after)
     was, now = old["keywords"], new["keywords"]
     is_hashed_anew = was["address_hash"] and was["address_hash"] != now["address_hash"] and not new["is_persistent"]
@@ -232,9 +233,9 @@ def _describe_servers(old: Service, new: Service, before: Node, after: Node) -> 
         if endpoint not in later:
             fate = Notice(f"may finish, and the rest is cut after {seconds:g} s") if seconds else _CUT
             sessions = "; its sticky clients will lose their sessions" if old["is_persistent"] else ""
-            yield fate._replace(text=f"{title} will leave {name}; {_name_connections(count)} {fate.text}{sessions}")
+            yield fate._replace(text=f"{title} will leave {name}; {name_connections(count)} {fate.text}{sessions}")
         elif server["method"] != later[endpoint]["method"]:
             change = f"will change from {server['method']} to {later[endpoint]['method']} in {name}"
-            yield Notice(f"{title} {change}; {_name_connections(count)} may break", breaks=True)
+            yield Notice(f"{title} {change}; {name_connections(count)} may break", breaks=True)
     if not keeps_server and not any(server["starts_up"] for server in later.values()):
         yield Notice(f"{name} will pause until a new server has passed its checks")

@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address, parse_server
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.admission import CLUSTERS, parse_names
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.forecast import predict_roll
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE, RefusalError
 
 if TYPE_CHECKING:
@@ -52,7 +53,7 @@ def plan_roll(inventory: Inventory, options: Options, results: Values, configure
 
     results: those of director_info, by director. configured: the cluster configurations, as cluster_check expects them.
     """
-    plan: dict[str, Any] = {"order": [], "notes": [], "refusal": ""}
+    plan: dict[str, Any] = {"order": [], "notes": [], "forecast": [], "refusal": ""}
     try:
         _check_options(options)
         if options.servers:
@@ -98,13 +99,25 @@ def _plan_servers(inventory: Inventory, options: Options, results: Values, confi
     # A server that is out costs no capacity, and the others may not be drained until it is back.
     order = sorted(servers, key=lambda host: host not in out)
     used = {director for server in servers.values() for director in server["directors"]}
+    counts = {host: _count_connections(servers[host], results) for host in order}
     return {
         "order": order,
+        "forecast": predict_roll(counts, int(options.numbers.get("drain_timeout", 300))).format(),
         "batch": int(options.numbers[BATCH]),
         "servers": servers,
         "directors": [host for host in inventory.every_director() if host in used],
         "notes": [", then ".join(f"{host} (out of service now)" if host in out else host for host in order)],
     }
+
+
+def _count_connections(server: Values, results: Values) -> int:
+    """Return the open connections of a real server. A backup has copies of its master's."""
+    counts: dict[str, int] = {}
+    for director in server["directors"]:
+        for name, (active, _inactive) in results[director]["director"].get("connections", {}).items():
+            if parse_server(name.rpartition(" ")[2])[0] in server["addresses"]:
+                counts[name] = max(active, counts.get(name, 0))
+    return sum(counts.values())
 
 
 def _list_named_hosts(inventory: Inventory, options: Options) -> list[str]:

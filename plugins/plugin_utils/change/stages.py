@@ -7,7 +7,7 @@ A play asks `plan_next` for its first stage that has work, runs it, and asks aga
 
 1. results.py reads what the tasks have registered into one `Change`. records.py defines it, and the words used here.
 2. The planner of a stage derives a request for each host from that (stage_requests.py). No request means no work.
-3. playbook_values.py returns the requests to the play, with the texts of report.py and summary.py.
+3. playbook_values.py returns the requests to the play, with the texts of forecast.py, report.py and summary.py.
 
 The planners share three decisions: which clusters may change (admission.py), in which order their directors do
 (progress.py, transaction.py), and what real servers must have meanwhile (real_servers.py, removal.py).

@@ -286,3 +286,10 @@ def test_the_summary_marks_a_difference(moves, d1, d2, line):
     cluster = make_cluster(pair(FINISH), swapped(FINISH) if moves else pair(f"{FINISH}\ngarp_master_delay 1"))
     cluster = alter(alter(cluster, "d1", last_report=d1), "d2", last_report=d2)
     assert forecast.review_change(cluster)[-1].strip() == line
+
+
+def test_a_drain_counts_the_connections_of_the_master():
+    results = [{"changed": True, "active": 7}, {"changed": True, "active": 6}, {"real_servers": []}]
+    lines = forecast.predict_drain("r1", "drained", results).format()
+    assert lines[1:] == ["  r1 will get no new clients; its 7 open connections will go on"]
+    assert forecast.predict_drain("r1", "serving", results).format() == [forecast.NOTHING]
