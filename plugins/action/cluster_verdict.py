@@ -108,7 +108,7 @@ def _is_set(survey: Survey, switch: str, variables: dict[str, Any]) -> bool:
     try:
         is_on = any(of_task(variables).is_set(host, switch) for host in survey.expected)
     except ValueError as error:
-        raise AnsibleActionFail(str(error)) from None
+        raise AnsibleActionFail(str(error)) from None  # type: ignore[no-untyped-call]
     return is_on or bool(variables.get("lvs_change", {}).get(switch))
 
 
