@@ -24,7 +24,9 @@ def test_a_director_without_the_drains_asks_the_other_one():
 
     hostvars = {"d1": make_variables("", None), "d2": make_variables("agent", ["the drain of r1"])}
     groups = {"all": list(hostvars), "directors": list(hostvars)}
-    plan = playbook_values.dump_plan(hostvars, groups, "prepare")
+    forecast = playbook_values.dump_plan(hostvars, groups, "prepare")
+    assert forecast["forecast"] == ["Forecast: clients will notice nothing."]
+    plan = playbook_values.dump_plan(hostvars, groups, "prepare", forecast["position"])
     assert plan["requests"]["d1"] == {"hosts": {"d2": []}}
     assert playbook_values.list_hosts(hostvars, groups, "prepare") == ["d1", "d2"]
     assert playbook_values.dump_plan(hostvars, groups, "prepare", hosts=["r1"])["requests"] == {}

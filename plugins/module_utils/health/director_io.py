@@ -1,7 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Examines a director: its host, its engine, its addresses and its table. It changes nothing."""
+"""Examines a director: its host, its engine, its addresses and its table. It changes nothing.
+
+Long because one report has all of that, and its parts are read in a fixed order.
+"""
 
 from __future__ import annotations
 

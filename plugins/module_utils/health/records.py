@@ -4,6 +4,7 @@
 """What a director's file expects of the hosts, what the hosts report, and the findings from comparing the two; pure.
 
 Expectations and reports travel as JSON between the controller and the hosts, so they are typed dictionaries.
+Long because this is their one declaration.
 """
 
 from __future__ import annotations
