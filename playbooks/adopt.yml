@@ -62,7 +62,6 @@
           - playbook
           - --inventory={{ lvs_adopt_made.dest }}/inventory.yml
           - --check
-          - --diff
           - "{{ playbook_dir }}/site.yml"
         chdir: "{{ '.' | realpath }}" # where the user's ansible.cfg is
       environment:
@@ -70,6 +69,11 @@
         ANSIBLE_FORCE_COLOR: "0"
         ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1"
         ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default # its summary is read below
+        ANSIBLE_CALLBACK_RESULT_FORMAT: json
+        ANSIBLE_CALLBACK_FORMAT_PRETTY: "1"
+        ANSIBLE_DIFF_ALWAYS: "0"
+        ANSIBLE_DISPLAY_OK_HOSTS: "1"
+        ANSIBLE_VERBOSITY: "0"
       delegate_to: localhost
       vars:
         ansible_connection: local
@@ -83,7 +87,14 @@
 
     - name: Show what the site playbook would change
       ansible.builtin.debug:
-        msg: "{{ lvs_adopt_site.stdout_lines + lvs_adopt_site.stderr_lines }}"
+        msg: "{{ (lvs_adopt_errors if lvs_adopt_site.rc else lvs_adopt_result) + lvs_adopt_site.stderr_lines }}"
+      vars:
+        lvs_adopt_errors: >-
+          {{ lvs_adopt_site.stdout_lines | reject('match', '$|(PLAY|TASK|NO MORE|skipping:|included:|(ok|changed): [^{]*$)') | list }}
+        # The last message of the play has its summary and its verdict.
+        lvs_adopt_result: >-
+          {{ (lvs_adopt_site.stdout | regex_findall('(?ms)^ok: [^\n]* => ([{]$.*?^[}])$')
+          | map('from_json') | selectattr('msg', 'defined') | map(attribute='msg') | list)[-1:] | flatten }}
       run_once: true
       when: lvs_adopt_site is not skipped
 

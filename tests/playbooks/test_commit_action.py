@@ -181,3 +181,11 @@ def test_a_director_alone_refuses_a_joint_change(vrid, peers, is_refused):
     turn = director_commit.Turn.read(replace(PREVIEW, before=text % 51), "keepalived.conf", "d1", text % vrid + NEW)
     with pytest.raises(director_commit.TurnError, match="together with d2") if is_refused else nullcontext():
         turn.check_alone(peers)
+
+
+@pytest.mark.parametrize("differs", [False, True])
+def test_the_diff_shows_a_file_that_changes_only_its_permissions(differs):
+    """The summary says that the configuration file changes, as it does in the first play after `adopt`."""
+    preview = replace(PREVIEW, file_differs=False, mode_differs=differs)
+    shown = director_commit.Turn.read(preview, "keepalived.conf", "d1", None).list_diffs()
+    assert ({"prepared": "keepalived.conf gets the owner root and the mode 0640\n"} in shown) is differs

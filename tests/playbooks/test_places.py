@@ -79,6 +79,6 @@ def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python
     preview = [task for task in tasks if "the site playbook" in task["name"]]
     variables = {"lvs_adopt_made": {"dest": str(tmp_path)}}
     summary = {"ansible.builtin.assert": {"that": "lvs_adopt_site.stdout is search('(?m)^d1 +: ok=1')"}}
-    assert "logs in as ops" in play(
-        tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": [*preview, summary]}
-    )
+    output = play(tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": [*preview, summary]})
+    assert "logs in as ops" in output
+    assert output.count("PLAY RECAP") == 1, "the preview shows its result, not all its tasks"

@@ -92,6 +92,7 @@ class Preview:
     before: the present configuration file, with its secrets masked.
     loaded: the same for the file that the engine runs instead, or ''.
     stored: the same for the wanted file, if that is a stored revision.
+    mode_differs: whether the present file has another mode or owner than it gets.
     diffs: the differences of everything but the configuration file and the engine.
     has_engine: whether an engine runs now.
     starts_engine: whether an engine is started or restarted.
@@ -111,6 +112,7 @@ class Preview:
     loaded: str = ""
     stored: str = ""
     file_differs: bool = False
+    mode_differs: bool = False
     diffs: Sequence[Mapping[str, str]] = ()
     has_engine: bool = False
     starts_engine: bool = False

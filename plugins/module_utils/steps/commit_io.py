@@ -141,6 +141,7 @@ def summarize(change: director_io.Change, director: DirectorState, target: Targe
         before=mask(director.before),
         loaded="" if change.before.data == director.before else mask(change.before.data),
         file_differs=director.differs(target.digest),
+        mode_differs=director.before is not None and not director.private,
         diffs=diffs,
         has_engine=bool(director.engine),
         starts_engine=any(order[0] in ("start", "restart") for order in orders),

@@ -115,6 +115,8 @@ class Turn:
             shown.append(output.diff(self.path, preview.before, after, differ=True))
             if self.old and self.wanted:  # all of a first file is new
                 shown.append(diffs.compare_documents(self.old, self.wanted))
+        if preview.mode_differs:
+            shown.append({"prepared": f"{self.path} gets the owner root and the mode 0640\n"})
         return [*shown, *preview.diffs, {"prepared": "".join(f"systemctl {order}\n" for order in preview.orders)}]
 
     def needs_table(self, *, shows_diff: bool) -> bool:

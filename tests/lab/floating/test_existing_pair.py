@@ -52,12 +52,19 @@ def test_adopt_carries_everything_and_its_preview_runs(cluster):
     folder = cluster.folder.parent
     done = run(cluster, folder, "ansible-playbook -i lab/inventory.ini lvs.cluster.adopt -e adopt_dest=adopted")
     assert done.returncode == 0, done.stdout
-    assert done.stdout.count("PLAY RECAP") == 2
+    assert "The play would have this result" in done.stdout
+    assert done.stdout.count("PLAY RECAP") == 1
     assert "Could not match" not in done.stdout
     assert "madeup12" not in done.stdout
     assert "vrrp_instance VI_1" in (folder / "adopted/host_vars/d2.yml").read_text()
     for path in [path for path in FILES if not path.endswith(("keepalived.conf", "web.conf"))]:
         assert (folder / f"adopted/files/d1{path}").read_text() == FILES[path]
+
+
+def test_the_first_play_keeps_keepalived(cluster):
+    done = run(cluster, cluster.folder.parent, "ansible-playbook -i adopted/inventory.yml lvs.cluster.site")
+    assert done.returncode == 0, done.stdout
+    assert [engine(cluster, host) for host in cluster.hosts] == ["keepalived", "keepalived"]
 
 
 @pytest.mark.parametrize("name", ["agent", "keepalived"])
@@ -67,7 +74,7 @@ def test_a_switch_breaks_only_open_requests_and_the_check_moves_the_address(clus
     load = subprocess.Popen(cluster.inside(["python3", str(LOAD), "20", VIP, "80", str(folder / "load")]))
     try:
         done = run(
-            cluster, folder, f"ansible-playbook -i adopted/inventory.yml lvs.cluster.site -e director_engine={name}"
+            cluster, folder, f"ansible-playbook -i adopted/inventory.yml lvs.cluster.upgrade -e director_engine={name}"
         )
     finally:
         load.terminate()
