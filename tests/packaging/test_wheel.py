@@ -103,6 +103,7 @@ def environment(tmp_path_factory):
         ("explain unknown-keyword", "Wrong:"),
         ("dump keepalived.conf", '"virtual_router_id": 51'),
         ("convert table", "real_server 192.0.2.11 80"),
+        ("convert --to short keepalived.conf", "type: http"),
         ("simulate keepalived.conf --event fail=192.0.2.11 --clients 100", "192.0.2.12"),
         ("completion bash --words check", "--as-start"),
     ],

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 import sys
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, fold
@@ -29,13 +30,14 @@ def main(arguments: list[str]) -> int:
         "file",
         nargs="+",
         help="all files of one site: ldirectord.cf, ha.cf, haresources, ipvsadm -S or a script, lvs.cf;"
-        " with --to yaml also the keepalived.conf of each director",
+        " with --to yaml or short also the keepalived.conf of each director, or the host_vars that adopt wrote",
     )
     p.add_argument(
         "--to",
-        choices=("conf", "yaml"),
+        choices=("conf", "yaml", "short"),
         default="conf",
-        help="write a keepalived.conf, or group_vars for the roles (default: conf)",
+        help="write a keepalived.conf, or group_vars for the roles: yaml means the same as the files, and short has the"
+        " short form with its defaults (default: conf)",
     )
     p.add_argument(
         "--engine",
@@ -53,20 +55,24 @@ def main(arguments: list[str]) -> int:
     options = p.parse_args(arguments)
     if options.checks and not options.prove:
         p.error("--checks works only with --prove")
+    if options.prove and options.to == "short":
+        p.error("--prove compares the long form; for the short form, run the site playbook with --check --diff")
     gc.disable()  # a table may be long, and the process ends soon
     try:
         files = [(file, files_io.read_text(file)) for file in options.file]
     except OSError as error:
         raise CommandError(UNREADABLE, f"{error.filename}: {error.strerror}") from None
-    describe = options.to == "yaml" and not options.prove
+    describe, keepalived = options.to != "conf" and not options.prove, options.engine == "keepalived"
+    if describe:
+        files = [(file, _unwrap_adopted(file, text)) for file, text in files]
     converted = convert(
-        files,
-        LOCAL_RESOLVER,
-        keepalived=options.engine == "keepalived",
-        describe=describe,
-        opener=_opener,
-        node=options.node,
+        files, LOCAL_RESOLVER, keepalived=keepalived, describe=describe, opener=_opener, node=options.node
     )
+    if options.to == "short" and converted.description is not None:
+        from ..convert.short_form import shorten  # noqa: PLC0415 - only this form needs the roles' expansion
+
+        short, findings = shorten(converted.description, converted.nodes(), keepalived=keepalived)
+        converted = Conversion(short, (*converted.findings, *findings), directors=converted.nodes())
     for finding in fold(converted.findings):
         print(finding.render(has_colour(sys.stderr)), file=sys.stderr)
     if converted.status == EXIT_REFUSED:
@@ -76,8 +82,22 @@ def main(arguments: list[str]) -> int:
         raise CommandError(EXIT_REFUSED, f"no director {options.node}; there are: {nodes}")
     if options.prove:
         status = _prove(converted, options.node)
-        return max(status, _checks(files, keepalived=options.engine == "keepalived")) if options.checks else status
+        return max(status, _checks(files, keepalived=keepalived)) if options.checks else status
     return _write(converted.conf(options.node) if options.to == "conf" else converted.yaml(), converted.status)
+
+
+def _unwrap_adopted(file: str, text: str) -> str:
+    """Return the keepalived.conf in a file of host_vars that `adopt` wrote, or any other text as it is."""
+    if not re.search(r"^\ufeff?director_config:", text, re.MULTILINE):
+        return text
+    try:
+        from .yaml_file import read_adopted  # noqa: PLC0415 - it needs PyYAML
+
+        return read_adopted(text, os.path.basename(file).partition(".")[0])
+    except ImportError:
+        raise CommandError(UNREADABLE, f"{file}: reading YAML needs PyYAML; install lvs-agent[yaml]") from None
+    except ValueError as error:
+        raise CommandError(EXIT_REFUSED, f"{file}: {error}") from None
 
 
 def _write(text: str, status: int) -> int:

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a cluster configuration in YAML, such as group_vars/all.yml, for `check`, `dump` and `simulate`. Pure.
+"""Reads a cluster configuration in YAML, such as group_vars/all.yml, for the commands that take a file. Pure.
 
 It needs PyYAML, which the Python package has with its extra `yaml`, and a director has not.
 """
@@ -14,6 +14,7 @@ import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, mapping, model, placing
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import shorthand
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import includes
 
 from ..config.load import Config, unsupported
 from .other_formats import PLAY
@@ -50,6 +51,21 @@ def read(path: str, text: str, director: str | None) -> Config:
     placed = [replace(finding, path=shorthand.place(finding.path, expansion.places)) for finding in findings]
     located = [_locate(finding, path, root) for finding in dict.fromkeys([*expansion.findings, *placed])]
     return Config(path, document, tuple(located), "")
+
+
+def read_adopted(text: str, director: str) -> str:
+    """The keepalived.conf that `adopt` has put into director_config, with its included files. Raises ValueError."""
+    try:
+        node = _find_variable(yaml.compose(text, yaml.SafeLoader) or yaml.MappingNode("", []))[1]
+        value = yaml.BaseLoader("").construct_document(node)  # it takes a text with any tag
+    except (yaml.YAMLError, RecursionError) as error:  # its text quotes the line, which may have a password
+        mark = getattr(error, "problem_mark", None)
+        raise ValueError(f"invalid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
+    if isinstance(value, dict) and includes.has_includes(value):
+        return includes.text_of(includes.join(value, director))
+    if not isinstance(value, str) or (node.tag != "!unsafe" and _find_need_for_ansible(node, "")):
+        raise ValueError("director_config is not a plain keepalived.conf; convert the file that the director has")
+    return "\n" * (node.start_mark.line + 1) + value
 
 
 def _refuse(path: str, reason: str) -> Config:

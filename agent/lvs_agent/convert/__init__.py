@@ -13,5 +13,6 @@ piranha         lvs.cf
 director_files  keepalived.conf files -> the directors that they belong to; `id_lines` finds the names in @ID lines
 rendered        the directors -> one description, by `merge` or `one_director`, and its proof
 conversion      which format a file has, all files together, the result as keepalived.conf or YAML
+short_form      the description -> the short form where it fits; `short_changes` proves it, and says what changes
 yaml_text       plain values as YAML; `yaml_types` has their types
 """

@@ -29,7 +29,9 @@ if TYPE_CHECKING:
 UNNAMED = "THIS_DIRECTOR"
 _IGNORED = ("gone-keyword", "zero-ignored", "extra-words", "authentication-dropped", "two-authentications")
 """The findings about words that have no effect, and so are not in the description."""
-_PATH_SEPARATOR = re.compile(r"([/:]|\.(?=(?:keepalived|conf|cfg|txt|bak|old|orig)\b)|(?<=conf)\.|(?<=keepalived)\.)")
+_PATH_SEPARATOR = re.compile(
+    r"([/:]|\.(?=(?:keepalived|conf|cfg|txt|ya?ml|bak|old|orig)\b)|(?<=conf)\.|(?<=keepalived)\.)"
+)
 """Other dots belong to the name of a host."""
 _INCLUDE_HELP = "copy the files from the director, and include them by a relative path"
 _HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)

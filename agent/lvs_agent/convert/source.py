@@ -20,6 +20,7 @@ DIFFERENT = "carried-differently"
 LOST = "not-carried"
 OPEN = "needs-an-answer"
 UNUSED = "old-unused"
+KEPT = "kept-as-keywords"
 
 _SECRET = re.compile(r"^(\s*(?:passwd|secret)\s*=\s*).*|^(\s*\d+\s+(?:md5|sha1)\s+).*", re.IGNORECASE | re.DOTALL)
 

@@ -26,7 +26,8 @@ from typing import NamedTuple
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent.wheels import DNSPYTHON, WHEELS
 
 ROOT = pathlib.Path(__file__).absolute().parents[3]
-LANGUAGE = "ansible_collections/lvs/cluster/plugins/module_utils"
+_COLLECTION = "ansible_collections/lvs/cluster"
+LANGUAGE = f"{_COLLECTION}/plugins/module_utils"
 SHARED_FILES = (
     "interfaces.py",
     "status_types.py",
@@ -67,6 +68,8 @@ SHARED_FOLDERS = (
     "problems",
 )
 """The parts of module_utils that the agent uses, or the steps that a play runs on a director."""
+_SHORT_FORM = ("short_form/*.py", "includes.py", "long_form.py", "networks.py", "peer_link.py")
+"""The parts of plugin_utils/cluster with which `convert` expands a short form as the roles do."""
 _UNUSED = {"jeepney": {"tests", "io", "bindgen.py"}, "dns": {"dnssecalgs", "dnssec.py", "win32util.py"}}
 """What is left out of each library, because every director would have to compile it."""
 _USED_OF_PYROUTE2 = re.compile(
@@ -124,7 +127,9 @@ def build(root: pathlib.Path = ROOT) -> Archive:
         files.update(_tree(root / "plugins" / "module_utils" / name, f"{LANGUAGE}/{name}"))
     for name in SHARED_FILES:
         files[f"{LANGUAGE}/{name}"] = (root / "plugins" / "module_utils" / name).read_bytes()
-    for folder in {folder for name in files if name.startswith(LANGUAGE) for folder in _parents(name)}:
+    for path in (path for pattern in _SHORT_FORM for path in (root / "plugins/plugin_utils/cluster").glob(pattern)):
+        files[f"{_COLLECTION}/{path.relative_to(root)}"] = path.read_bytes()
+    for folder in {folder for name in files if name.startswith(_COLLECTION) for folder in _parents(name)}:
         files.setdefault(f"{folder}/__init__.py", b"")
     for wheel in WHEELS:
         files.update(_library(root / "agent" / wheel))

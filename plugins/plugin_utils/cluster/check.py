@@ -140,6 +140,7 @@ def check_cluster(directors: Sequence[str], inventory: Inventory, skipped: Colle
         engines[host] = str(inventory.variables(host).get("director_engine", "agent"))
     out = check(rendered, engines)
     out.errors[:0] = missing
+    out.add(inventory_findings.warn_of_unused_cluster(list(rendered), inventory))
     out.errors.extend(_local_nodes(directors, out.documents, inventory))
     out.add(contradictions.list_warnings(out.documents, inventory))
     for served in list(out.documents.values())[:1]:

@@ -16,11 +16,13 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, Finding, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.spec import spec
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import real_server_plan
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import includes, real_server_plan
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import is_short
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
+
+_DESCRIPTIONS = ("director_config", "lvs_cluster")
 
 
 def errors(directors: Sequence[str], document: model.Document, inventory: Inventory) -> Iterator[Finding]:
@@ -58,6 +60,24 @@ def warn_of_stray_keys(host: str, name: str, description: object, inventory: Inv
             message = "it is a variable of its own, and has no effect on the cluster"
             remedy = f"indent it, so that it is inside {name}"
             yield Finding(WARNING, "misplaced-keyword", message, remedy, path=key)
+
+
+def warn_of_unused_cluster(directors: Sequence[str], inventory: Inventory) -> Iterator[Finding]:
+    """Warn of an lvs_cluster that director_config hides, as it does after `adopt`.
+
+    A mapping on only some of the directors is the usual way to give them another configuration.
+    """
+    hiding = [host for host in directors if all(name in inventory.variables(host) for name in _DESCRIPTIONS)]
+    if len(hiding) < len(directors):
+        hiding = [host for host in hiding if _is_text(inventory.description(host))]
+    if hiding:
+        message = f"it is not used on {', '.join(hiding)}, because director_config is set there and takes precedence"
+        remedy = "to use lvs_cluster, remove director_config, which `adopt` writes into host_vars"
+        yield Finding(WARNING, "keyword-without-effect", message, remedy, path="lvs_cluster")
+
+
+def _is_text(description: object) -> bool:
+    return isinstance(description, str) or includes.has_includes(description)
 
 
 def _servers(document: model.Document, inventory: Inventory) -> list[str]:

@@ -25,7 +25,7 @@ def archive():
 @pytest.fixture
 def copy(tmp_path):
     """The parts of the collection that the archive is made of, to be changed."""
-    for folder in ("agent/lvs_agent", "plugins/module_utils"):
+    for folder in ("agent/lvs_agent", "plugins/module_utils", "plugins/plugin_utils/cluster"):
         shutil.copytree(agent_archive.ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("__pycache__"))
     for wheel in agent_archive.WHEELS:
         shutil.copy(agent_archive.ROOT / "agent" / wheel, tmp_path / "agent")

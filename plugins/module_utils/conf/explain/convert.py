@@ -22,7 +22,8 @@ you want the other meaning, write the line as the help shows.
 +         real=10.0.0.2:80 gate
 
 @ carried-differently
-The converted file does almost the same as the tool did. The message describes the difference.
+The converted file does almost the same as the tool did. The message describes the difference. With `--to short`, it
+can be a default that the short form has for a keyword which your file leaves out.
 - virtual=10.0.0.1:80
 -         real=10.0.0.2:80 gate
 -         httpmethod=HEAD
@@ -39,6 +40,16 @@ Neither keepalived nor lvs-agent has this function. The help names the closest a
 The converted file needs a value that the original does not contain. A value was chosen; check that it is right.
 - -A -t 10.0.0.1:80 -s rr
 - -a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w 1
++ virtual=10.0.0.1:80
++         real=10.0.0.2:80 gate
++         checktype=connect
+
+@ kept-as-keywords
+With `--to short`, this block stays in the long form, beside the short form, and does what it did. The message says why
+the short form does not fit it.
+- virtual=10.0.0.1:80
+-         real=10.0.0.2:80 gate
+-         checktype=on
 + virtual=10.0.0.1:80
 +         real=10.0.0.2:80 gate
 +         checktype=connect

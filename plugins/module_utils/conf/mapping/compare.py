@@ -52,27 +52,29 @@ def meaning(document: Document, *, mask: bool = False) -> dict[str, Any]:
 
 def differences(before: Document, after: Document, ignore: Collection[str] = ()) -> list[Difference]:
     """All values that differ, except those of the keywords in `ignore`."""
-    paths = [steps for steps in _paths(meaning(before), meaning(after), ()) if not set(steps) & set(ignore)]
+    paths = [steps for steps in list_paths(meaning(before), meaning(after)) if not set(steps) & set(ignore)]
     if not paths:
         return []
     old, new = meaning(before, mask=True), meaning(after, mask=True)
-    return [Difference(steps, _value_at(old, steps), _value_at(new, steps)) for steps in paths]
+    return [Difference(steps, value_at(old, steps), value_at(new, steps)) for steps in paths]
 
 
-def _paths(before: object, after: object, steps: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
+def list_paths(before: object, after: object, steps: tuple[str | int, ...] = ()) -> Iterator[tuple[str | int, ...]]:
+    """The paths of the values that differ between two mappings."""
     if before == after:
         return
     if isinstance(before, dict) and isinstance(after, dict):
         for key in {**before, **after}:
-            yield from _paths(before.get(key), after.get(key), (*steps, key))
+            yield from list_paths(before.get(key), after.get(key), (*steps, key))
     elif isinstance(before, list) and isinstance(after, list) and len(before) == len(after):
         for number, (one, other) in enumerate(zip(before, after)):
-            yield from _paths(one, other, (*steps, number))
+            yield from list_paths(one, other, (*steps, number))
     else:
         yield steps
 
 
-def _value_at(value: Any, steps: tuple[str | int, ...]) -> object:
+def value_at(value: Any, steps: tuple[str | int, ...]) -> object:
+    """The value at a path; None if its keyword is missing."""
     for step in steps:
         value = value.get(step) if isinstance(value, dict) else value[step]
     return value

@@ -55,6 +55,11 @@ _OF_TRACK = {
     "ping": ("ping_node", "ping_nodes", "gateway"),
 }
 _OF_VIP = {"address": ("ip", "vip"), "virtual_router_id": ("vrid",), "dev": ("device",)}
+FOR_ADDRESS_OPTIONS = (
+    "`vip` takes only an address and `dev`. For an option such as `label`, write the instance under vrrp_instances,"
+    " with the address in its virtual_ipaddress"
+)
+_ADDRESS_OPTIONS = frozenset(("label", "brd", "broadcast", "scope", "peer", "noprefixroute", "no_track"))
 _CHECKS = {check.keyword: check for check in model.CHECKS}
 
 
@@ -77,6 +82,11 @@ def check_keys(reading: Reading, written: Block, path: str, own: Collection[str]
             reading.refuse("unknown-keyword", f"{path}.{shown}", f"there is no '{shown}' here", remedy)
 
 
+def has_address_option(words: Collection[str]) -> bool:
+    """Return whether one of the words is an option of an address that only the long form has."""
+    return not _ADDRESS_OPTIONS.isdisjoint(words)
+
+
 def _advise_on_key(key: str, written: Block, own: Collection[str]) -> str:
     """Return the remedy for a key that a place does not take, or '' if the long form's is right.
 
@@ -85,7 +95,7 @@ def _advise_on_key(key: str, written: Block, own: Collection[str]) -> str:
     if own is keys.OF_CLUSTER:
         return _find_synonym(key, _OF_CLUSTER) or _advise_beside_vip(key)
     if own is keys.OF_VIP:
-        return _find_synonym(key, _OF_VIP)
+        return FOR_ADDRESS_OPTIONS if has_address_option([key]) else _find_synonym(key, _OF_VIP)
     is_service = own is keys.OF_SERVICE
     remedy = _find_synonym(key, _OF_SERVICE if is_service else _OF_TRACK) or _advise_on_option(key, written)
     if not remedy and _has_key(model.VrrpInstance, key):

@@ -91,6 +91,8 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
             parsed = ipaddress.ip_interface(text)
         except ValueError:
             remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
+            if hints.has_address_option(text.split()):
+                remedy = hints.FOR_ADDRESS_OPTIONS
             reading.refuse("bad-value", path, f"{quote_value(written)} is not a valid IP address", remedy)
             continue
         track, dev = own.pop("track", None), own.pop("dev", None) or ""
