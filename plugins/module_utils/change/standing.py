@@ -32,8 +32,14 @@ class Router:
     values: Mapping[str, str] = field(default_factory=dict)
 
     def matches(self, other: Router) -> bool:
-        """Whether both are the same instance in two files: they have the same name or share an address."""
-        return self.name == other.name or not set(self.addresses).isdisjoint(other.addresses)
+        """Whether both are the same instance in two files: they have the same name or share an address.
+
+        Each network may have the same link-local address.
+        """
+        shared = set(self.addresses).intersection(other.addresses)
+        if self.values.get("interface") != other.values.get("interface"):
+            shared = {address for address in shared if not address.lower().startswith("fe80:")}
+        return self.name == other.name or bool(shared)
 
 
 class RouterRow(TypedDict):

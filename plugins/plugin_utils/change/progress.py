@@ -104,7 +104,10 @@ def plan_turns(cluster: Cluster) -> dict[str, Step]:
             targets[host] = director.target
             is_joint = is_joint or bool(director.joint_keywords)
     switching = [host for host, director in cluster.directors.items() if director.changes_engine]
-    turns = transaction.plan_turns(standings, targets, masters, force=cluster.force, switching=switching)
+    reloading = [host for host, director in cluster.directors.items() if director.only_reloads]
+    turns = transaction.plan_turns(
+        standings, targets, masters, force=cluster.force, switching=switching, reloading=reloading
+    )
     # A master that leaves goes before a joint change, which it would not understand, and otherwise last.
     rest = (*leaving_masters, *turns) if is_joint else (*turns, *leaving_masters)
     return {turn.host: Step(turn.hold) for turn in (*leaving_backups, *rest)}

@@ -9,6 +9,9 @@ those that have it return to the one before.
 A joint change makes directors deaf to each other while only some have it. One of them, the holder, serves throughout.
 The others first get the revision with a hold, which tests all of it but keeps them from taking over. Then the holder
 gets it, and then the others are released. If the play ends in between, whoever was held follows the holder.
+
+A hold takes the VIPs of a second master away, and runs notify_fault. So there is none where the directors go on hearing
+each other: when one of them joins or leaves, and for some new intervals.
 """
 
 from __future__ import annotations
@@ -25,6 +28,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.change.standing import
     Router,
     compare_routers,
     digest_routers,
+    digest_value,
     is_same_revision,
     replaces_id,
 )
@@ -34,6 +38,9 @@ Standings = Mapping[str, Optional[DirectorStanding]]
 """The directors of a cluster in the order of the inventory. None: it cannot be reached, or the play leaves it out."""
 FORCE = "director_force"
 REVISION = "rollback_revision"
+_MULTICAST, _VERSION_3 = digest_value([]), digest_value(3)
+_SLOWER_ADVERTS = (digest_value(0.2), digest_value(1.0))
+"""The short form's two intervals."""
 
 
 class RefusalError(Exception):
@@ -59,6 +66,8 @@ class _JointChange:
     hosts: set[str] = field(default_factory=set)
     routers: list[Router] = field(default_factory=list)
     keywords: set[str] = field(default_factory=set)
+    deafens: bool = False
+    """Whether a director that has the change and one that lacks it could both become master."""
 
     def concerns(self, router: Router) -> bool:
         return any(router.matches(changed) for changed in self.routers)
@@ -72,27 +81,29 @@ def plan_turns(
     force: bool,
     failing: Collection[str] = (),
     switching: Collection[str] = (),
+    reloading: Collection[str] = (),
 ) -> tuple[Turn, ...]:
     """The turns of the directors that need a change. Raises RefusalError.
 
     targets: the routers that each of those will have. masters: the directors that are master when all run.
     failing: those whose clients are not served. They come first, unless the change is joint.
-    switching: those that get another engine.
+    switching: those that get another engine. reloading: those whose engine goes on running.
     """
     known = {host: standing for host, standing in standings.items() if standing}
     holders = [host for host, standing in known.items() if standing.holds] or masters
     order = sorted(targets, key=lambda host: host in holders)
-    joint = _find_joint_change(known, targets, switching)
+    joint = _find_joint_change(known, targets, switching, reloading)
     if not joint.hosts:
         order.sort(key=lambda host: host not in failing)
         return tuple(Turn(host) for host in order)
 
     holder = _choose_holder(known, joint)
-    if holder and holder not in joint.hosts:  # it has the new adverts already, and the others catch up
-        return tuple(Turn(host) for host in order)
-    if not force:
+    catches_up = bool(holder) and holder not in joint.hosts  # the holder has the new adverts already
+    if not force and not catches_up:
         _check_reached(standings, sorted(joint.keywords))
-    if not holder:  # nobody serves, so nobody has to be held
+    if not joint.deafens and (rolling := _order_by_membership(known, targets, order, joint)):
+        return tuple(Turn(host) for host in rolling)
+    if catches_up or not holder:  # without a holder nobody serves, so nobody has to be held
         return tuple(Turn(host) for host in order)
 
     turns = []
@@ -108,7 +119,10 @@ def plan_turns(
 
 
 def _find_joint_change(
-    known: Mapping[str, DirectorStanding], targets: Mapping[str, Sequence[Router]], switching: Collection[str]
+    known: Mapping[str, DirectorStanding],
+    targets: Mapping[str, Sequence[Router]],
+    switching: Collection[str],
+    reloading: Collection[str],
 ) -> _JointChange:
     """Compare the adverts that each running director sends with those that it will send."""
     joint = _JointChange()
@@ -121,7 +135,50 @@ def _find_joint_change(
                 joint.hosts.add(host)
                 joint.routers.append(router)
                 joint.keywords.update(changes[router.name])
+                is_agent = known[host].engine == "agent" and host not in switching
+                for old in filter(router.matches, known[host].routers):
+                    harmless = _list_harmless(old, router, is_agent=is_agent, reloads=host in reloading)
+                    joint.deafens |= not harmless.issuperset(changes[router.name])
     return joint
+
+
+def _list_harmless(old: Router, new: Router, *, is_agent: bool, reloads: bool) -> set[str]:
+    """Return the joint keywords that may differ for a while between the directors of this router.
+
+    Both lists of peers name the directors that stay. In version 3 a backup adopts its master's interval, and keeps it
+    at a reload. One that starts has only its own, which must not be the shorter one.
+    """
+    words = set()
+    if _MULTICAST not in (old.values.get("unicast_peer"), new.values.get("unicast_peer")):
+        words.add("unicast_peer")
+    is_slower = (old.values.get("advert_int"), new.values.get("advert_int")) == _SLOWER_ADVERTS
+    if is_agent and new.values.get("version") == _VERSION_3 and (reloads or is_slower):
+        words.add("advert_int")
+    return words
+
+
+def _order_by_membership(
+    known: Mapping[str, DirectorStanding],
+    targets: Mapping[str, Sequence[Router]],
+    order: Sequence[str],
+    joint: _JointChange,
+) -> list[str]:
+    """Put the directors that leave a changing router first, and those that join one last, so that all get adverts.
+
+    Returns an empty list if no order suits all routers.
+    """
+
+    def find_growth(host: str, router: Router) -> int:
+        running = known[host].routers if known[host].engine else ()
+        return any(map(router.matches, targets[host])) - any(map(router.matches, running))
+
+    hosts = sorted(order, key=lambda host: sum(find_growth(host, router) for router in joint.routers))
+    for router in joint.routers:
+        members = [host for host in hosts if any(map(router.matches, (*known[host].routers, *targets[host])))]
+        growth = [find_growth(host, router) for host in members]
+        if growth != sorted(growth):
+            return []
+    return hosts
 
 
 def _choose_holder(known: Mapping[str, DirectorStanding], joint: _JointChange) -> str:

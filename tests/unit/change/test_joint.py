@@ -114,6 +114,78 @@ def test_order(standings, targets, force, order):
     assert " ".join(f"({turn.host})" if turn.hold else turn.host for turn in turns) == order
 
 
+def list_unicast_routers(host, members, lines=""):
+    """members: by VRID, the numbers of the directors that run it."""
+    text = ""
+    for vrid, numbers in members.items():
+        if host in numbers:
+            peers = "".join(f"192.0.2.{other}\n" for other in numbers if other != host)
+            text += f"vrrp_instance V{vrid} {{\ninterface eth0\nvirtual_router_id {vrid}\n{lines}\n"
+            text += f"unicast_peer {{\n{peers}}}\n" if peers else ""
+            text += f"virtual_ipaddress {{\n192.0.2.{vrid}\n}}\n}}\n"
+    return adverts.list_routers(read(text))
+
+
+def describe_turns(before, after, lines=("", ""), engine="agent", **options):
+    """d1 has the VIP .80, and d2 has .81."""
+    standings, targets = {}, {}
+    for host in (3, 1, 2):
+        running = list_unicast_routers(host, before, lines[0])
+        holds = (f"192.0.2.{79 + host}",) if host < 3 else ()
+        standings[f"d{host}"] = DirectorStanding("r", engine, holds, running) if running else DirectorStanding()
+        targets[f"d{host}"] = list_unicast_routers(host, after, lines[1])
+    targets = {host: routers for host, routers in targets.items() if routers != standings[host].routers}
+    turns = plan_turns(standings, targets, (), force=False, **options)
+    return " ".join(f"({turn.host})" if turn.hold else turn.host for turn in turns)
+
+
+PAIR, TRIO = ({80: numbers, 81: numbers} for numbers in ([1, 2], [1, 2, 3]))
+
+
+@pytest.mark.parametrize("engine", ["agent", "keepalived"])
+@pytest.mark.parametrize(
+    ("before", "after", "order"),
+    [
+        (PAIR, TRIO, "d1 d2 d3"),
+        (TRIO, PAIR, "d3 d1 d2"),
+        ({80: [1, 2], 81: [2, 3]}, {80: [1, 2], 81: [2, 3, 1]}, "d3 d2 d1"),
+        ({80: [1, 2], 81: [2, 3, 1]}, {80: [1, 2], 81: [2, 3]}, "d1 d3 d2"),
+    ],
+)
+def test_a_unicast_peer_joins_last_and_leaves_first_and_nobody_is_held(before, after, order, engine):
+    assert describe_turns(before, after, engine=engine) == order
+
+
+def test_directors_are_held_if_one_would_have_to_be_both_first_and_last():
+    assert "(" in describe_turns({80: [1, 2, 3], 81: [1, 2]}, {80: [1, 2], 81: [1, 2, 3]})
+
+
+def test_the_step_from_multicast_to_unicast_is_joint():
+    assert "(d3)" in describe_turns({80: [1]}, {80: [1, 3]})
+
+
+@pytest.mark.parametrize(
+    ("version", "intervals", "options", "is_held"),
+    [
+        (3, (0.2, 1), {}, False),
+        (3, (1, 0.2), {"reloading": ["d1", "d2"]}, False),
+        (3, (1, 0.2), {}, True),
+        (3, (0.2, 1), {"switching": ["d1", "d2"]}, True),
+        (3, (0.2, 1), {"engine": "keepalived"}, True),
+        (2, (1, 2), {"reloading": ["d1", "d2"]}, True),
+    ],
+)
+def test_a_new_interval_needs_no_hold_if_each_backup_waits_long_enough(version, intervals, options, is_held):
+    lines = [f"version {version}\nadvert_int {interval}" for interval in intervals]
+    assert describe_turns(PAIR, PAIR, lines, **options) == ("(d2) d1" if is_held else "d1 d2")
+
+
+def test_one_link_local_address_on_several_networks_is_no_change():
+    instance = "vrrp_instance V%d {\ninterface eth%d\nvirtual_router_id 1\nvirtual_ipaddress {\nfe80::1/64\n}\n}\n"
+    two, three = (adverts.list_routers(read("".join(instance % (n, n) for n in range(count)))) for count in (2, 3))
+    assert compare_routers(two, three) == {}
+
+
 def test_a_director_whose_engine_stopped_on_the_new_revision_is_reverted_jointly():
     old, new = Entry("old", routers=OLD), Entry("new", routers=NEW)
     before = {"d1": DirectorStanding("old", "agent", ("a",), OLD), "d2": DirectorStanding("old", "agent", (), OLD)}
