@@ -29,6 +29,7 @@ from .events import (
     PlannedStandBy,
     PlannedTakeOver,
     StandBy,
+    Startup,
     TakeOver,
     TimerExpired,
     WantMaster,
@@ -53,6 +54,13 @@ def state(members: Members) -> State:
     return next(state for state in (State.INIT, State.FAULT, State.BACKUP, State.MASTER) if state in states)
 
 
+def find_common_state(members: Members) -> State | None:
+    """Return the state of the group, or None while some members are MASTER and others BACKUP, as after a reload."""
+    worst = state(members)
+    is_split = worst is State.BACKUP and any(router.state is State.MASTER for router in members.values())
+    return None if is_split else worst
+
+
 def step(members: Members, name: str, event: Event | Regrouped, now: float) -> tuple[dict[str, Router], MemberEffects]:
     """Apply `event` to the member `name`, and its consequences to the others; return (member, effect) in order."""
     progress = _Progress(members)
@@ -62,6 +70,10 @@ def step(members: Members, name: str, event: Event | Regrouped, now: float) -> t
         return progress.members, tuple(progress.effects)
     if isinstance(event, Regrouped):
         _share_faults(progress, now)
+        return progress.members, tuple(progress.effects)
+    if isinstance(event, Startup) and _joins_master(members, name):
+        progress.members[name], _as_backup = machine.step(members[name], event, now)
+        progress.apply_event(name, TakeOver(), now)
         return progress.members, tuple(progress.effects)
     before = progress.members[name].state
     effects = progress.apply_event(name, event, now)
@@ -125,6 +137,13 @@ class _Progress:
     def ready(self, name: str) -> bool:
         router = self.members[name]
         return router.wants_master or router.state is State.MASTER
+
+
+def _joins_master(members: Members, name: str) -> bool:
+    """Return whether a reload has added this member to a group that is MASTER. Their election is then decided."""
+    running = [router for router in members.values() if router.state is not State.INIT]
+    is_serving = bool(running) and all(router.state is State.MASTER and router.farewells is None for router in running)
+    return is_serving and not members[name].faults
 
 
 def _share_faults(progress: _Progress, now: float) -> None:

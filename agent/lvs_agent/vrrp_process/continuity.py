@@ -185,6 +185,10 @@ class Continuity:
         self.save_soon()
         return True
 
+    def inherit_notice(self, subject: str, instance: str) -> None:
+        """Record that the scripts of a new group know what those of its member were told."""
+        self._notified[subject] = self._notified.get(f"instance {instance}", "")
+
     def is_notified_unfit(self, subject: str) -> bool:
         """Return whether the scripts of a backup were last told FAULT."""
         return self._notified.get(subject) == _UNFIT

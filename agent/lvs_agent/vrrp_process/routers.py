@@ -163,7 +163,7 @@ class Routers:
         self.strangers = Strangers(loop, host.stranger_listener, lambda: self.links)
         self._gathering = False  # whether changed verdicts are being collected
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
-        self._notified_groups: dict[str, State] = {}  # so that a reload notifies of no state twice
+        self._notified_groups: dict[str, State] = {}  # so that no state is notified twice
         self.reloads = 0
         self._resumed: Mapping[str, str] = {}
         self._audit_at, self._routes_audit_at = math.inf, 0.0
@@ -237,9 +237,9 @@ class Routers:
             self._deliver(name, Shutdown())
             del self.routers[name]
         self._removed = {}
-        self._notified_groups = self._group_states()
         self._rename(names)
         self.plan, self.members = plan, plan.members
+        self._carry_groups_over()
         self._configure_host()
         self.tracking.presume_down(list_replacements(self.routers, plan.instances, self.tracking.verdicts))
         self._configure_tracking(presumed=True)
@@ -292,23 +292,35 @@ class Routers:
         self.continuity.rename(names)
 
     def _group_states(self) -> dict[str, State]:
-        """The states of sync groups whose members all run."""
+        """The states of the sync groups whose running members agree."""
         states = {}
         for each in self.plan.groups:
-            members = [name for name in each.members if name in self.plan.instances]
-            if all(name in self.routers for name in members):
-                states[each.name] = group.state({name: self.routers[name].machine for name in members})
+            members = {name: self.routers[name].machine for name in each.members if name in self.routers}
+            if members and (state := group.find_common_state(members)):
+                states[each.name] = state
         return states
 
+    def _carry_groups_over(self) -> None:
+        """Let a new or renamed group begin in the state that its members have already, which is no news."""
+        groups, known = self._groups(), self._notified_groups
+        self._notified_groups = {name: state for name, state in known.items() if name in groups}
+        for name, state in self._group_states().items():
+            members = [member for member in groups[name] if member in self.routers]
+            is_unanimous = all(self.routers[member].machine.state is state for member in members)
+            if name not in known and is_unanimous:
+                self._notified_groups[name] = state
+                self.continuity.inherit_notice(f"group {name}", members[0])
+
     def _regroup(self) -> None:
-        """Align the members of changed sync groups. As in keepalived, there is no MASTER notice for a new group."""
+        """Align the members of changed sync groups. As in keepalived, there is no MASTER notice for that."""
         for name in list(self.routers):
             self._deliver(name, group.Regrouped())
-        after = self._group_states()
-        for each in self.plan.groups:
-            state = after.get(each.name)
-            if state in (State.BACKUP, State.FAULT) and state is not self._notified_groups.get(each.name):
-                self.notices.group(each, _GROUP_NOTICES[state])
+        groups = self._groups()
+        for name, state in self._group_states().items():
+            if state is State.MASTER:
+                self._notified_groups[name] = state
+            else:
+                self._group_moved(self._list_members(groups[name][0])[0], state)
 
     def _configure_host(self) -> None:
         """Set what the plan's routers need beforehand: our interfaces, static objects, sysctls."""
@@ -697,7 +709,7 @@ class Routers:
             self._report_soon()
             self.returning.moved({each: before[each].state for each in moved})
         if (moved and not isinstance(event, group.Regrouped)) or isinstance(event, FaultRaised):
-            self._group_moved(name, group.state(before), group.state(after))
+            self._group_moved(name, group.find_common_state(after))
 
     def _deliver_quietly(self, name: str, event: Event | group.Regrouped, now: float | None) -> bool:
         """Deliver a timer or an advert to a router without a group, if it stays in its state; return whether it does.
@@ -777,12 +789,14 @@ class Routers:
 
     # notifications
 
-    def _group_moved(self, name: str, before: State, after: State) -> None:
-        notice = _GROUP_NOTICES.get(after)
-        if before is after or notice is None:
+    def _group_moved(self, name: str, after: State | None) -> None:
+        """Notify of the state of an instance's group, unless it is undecided or was the last one notified."""
+        if after is None or after is State.INIT:
             return
+        notice = _GROUP_NOTICES[after]
         for each in self.plan.groups:
-            if name in each.members:
+            before = self._notified_groups.get(each.name, State.INIT)
+            if name in each.members and before is not after:
                 log.info(events.VRRP_GROUP, each.name, before.value, after.value)
                 if self.continuity.record_notice(f"group {each.name}", name, notice):
                     self.units.after_addresses(self.routers[name], functools.partial(self.notices.group, each, notice))
@@ -801,7 +815,10 @@ class Routers:
         reason = router.reasons.became_master(router.machine.own) if notice is Notice.MASTER else ""
         state, source = router.machine.state.value, router.place.source
         tell = functools.partial(self.notices.instance, router.plan, notice, state, notify.priority, source, reason)
-        self.units.after_addresses(router, tell)
+        if name in self._removed and not self._removed.keys() >= set(self.members[name]):
+            tell()  # the units of its group go on running
+        else:
+            self.units.after_addresses(router, tell)
 
     def _notify_fitness_soon(self, name: str) -> None:
         """Wait for the end of the present event, in which the instance and its group may still change their state."""
