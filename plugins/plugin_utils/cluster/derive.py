@@ -261,14 +261,15 @@ class _Deriving:
 
     def _find_peer(self, host: str, router: Block, path: str) -> str | None:
         """Return a director's address for unicast adverts. A management address would not get them."""
-        network = self.networks.get(str(router.get("name")))
-        if network is None:
-            return self._address(host, networks.find_router_family(router), path)
-        address = networks.select_address(self.inventory.addresses(host), network)
-        if address is None and self.inventory.read_found(host).get("reason"):
-            return self._address(host, network.version, path)
+        network, known = self.networks.get(str(router.get("name"))), self.inventory.addresses(host)
+        family = network.version if network else networks.find_router_family(router)
+        of_family = [one for one in known if (":" in one) == (family == 6)]
+        address = networks.select_address(known, network) if network else next(iter(of_family), None)
+        if address is None and (self.inventory.read_found(host).get("reason") if network else not known):
+            return self._address(host, family, path)
         if address is None:
-            message = f"the inventory has no address of {host} in {network}, where the adverts are sent"
+            place = network or f"IPv{family}"
+            message = f"the inventory has no address of {host} in {place}, where the adverts are sent"
             self._report_error("no-address", message, f"add it to lvs_address of {host}, which can be a list", path)
         return address
 

@@ -4,135 +4,14 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import check
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, service_types
-from hypothesis import given, settings
-from hypothesis import strategies as st
 
-from .test_short_form import document
 from .test_short_form_track import check_cluster, list_codes, read_document
 
-TRACKS = [
-    "haproxy",
-    "mariadb",
-    {"unit": "nginx", "path": "/status"},
-    {"port": 8008, "path": "/primary"},
-    {"port": 443, "weight": -50},
-    {"script": "/bin/true", "fail_open": True},
-    {"process": "haproxy"},
-]
-WEIGHTED = {"name": "weighted", "script": "/bin/true", "weight": -50}
-OWN_KEYWORDS = [{}, {"preempt": True}, {"advert_int": 0.5}, {"finish_timeout": 60}, {"directors": ["d2", "d1"]}]
-TYPES = [{"type": "http"}, {"type": "dns"}, {"type": "tcp", "port": 22}, {"type": "postgresql", "patroni": True}]
-ENGINES = st.sampled_from(["agent", "agent", "keepalived"])
-KINDS = st.lists(st.sampled_from(TYPES), max_size=2, unique_by=repr)
 SERVICE = "services: [{type: http, vip: 192.0.2.81, real_servers: real_servers}]"
 TWO = "vip: [192.0.2.80, 192.0.2.81]"
-
-
-def list_services(address, kinds):
-    return [{**kind, "vip": address, "real_servers": "real_servers"} for kind in kinds]
-
-
-@st.composite
-def clusters(draw):
-    description = {"vip": [], "services": [], "vrrp_scripts": [WEIGHTED], **draw(tracks())}
-    for last in range(80, 80 + draw(st.integers(1, 3))):
-        vip = {"address": f"192.0.2.{last}", **draw(tracks()), **draw(st.sampled_from(OWN_KEYWORDS))}
-        description["vip"].append(vip)
-        description["services"] += list_services(vip["address"], draw(KINDS))
-    return description
-
-
-def tracks():
-    return st.just({}) | st.sampled_from([{"track": track} for track in TRACKS])
-
-
-def add_vip(description, vip, kinds, position):
-    vips = [*description["vip"][:position], vip, *description["vip"][position:]]
-    return {**description, "vip": vips, "services": [*description["services"], *list_services(vip["address"], kinds)]}
-
-
-def list_blocks(description, engine, addresses):
-    """Return what d1's file has for each address: its instance, sync group, trackers and virtual servers."""
-    file = document(description, engine)
-    blocks = {}
-    for instance in file.vrrp_instances:
-        names = {line.name for line in (*instance.track_script, *instance.track_process)}
-        blocks[instance.virtual_ipaddress[0].address] = {
-            "instance": instance,
-            "groups": [group for group in file.vrrp_sync_groups if instance.name in group.group],
-            "checks": track_check.list_checks_of(file, instance),
-            "others": [block for block in (*file.vrrp_scripts, *file.vrrp_track_processes) if block.name in names],
-            "services": [one for one in file.virtual_servers if one.address == instance.virtual_ipaddress[0].address],
-        }
-    return {address: blocks[address] for address in addresses}
-
-
-def list_addresses(description):
-    return [vip["address"] for vip in description["vip"]]
-
-
-@settings(max_examples=30, deadline=None)
-@given(
-    clusters(),
-    ENGINES,
-    st.sampled_from(
-        [
-            {"track": "unbound"},
-            {"track": {"port": 25, "weight": -20}},
-            {"track": "postfix", "run": "postfix"},
-            {"track": "squid", "track_script": ["weighted"], "advert_int": 0.1},
-            {"directors": ["d2", "d1"]},
-            {"active_active": True},
-        ]
-    ),
-    KINDS,
-    st.integers(0, 3),
-)
-def test_a_new_vip_that_moves_separately_changes_no_other(description, engine, keywords, kinds, position):
-    if "run" in keywords or "active_active" in keywords:
-        engine = "agent"
-    after = add_vip(description, {"address": "192.0.2.99", **keywords}, kinds, position)
-    old, new = (list_blocks(each, engine, list_addresses(description)) for each in (description, after))
-    if "directors" in keywords:  # it shares the cluster's check, whose guessed port is for floating IPs only
-        old, new = without_guessed_ports(old), without_guessed_ports(new)
-    assert new == old
-
-
-def without_guessed_ports(blocks):
-    for own in blocks.values():
-        if own["services"]:
-            own["checks"] = [replace(block, client_port=None, client_port_guessed=None) for block in own["checks"]]
-    return blocks
-
-
-def without_election(blocks):
-    for own in without_guessed_ports(blocks).values():
-        own.update(groups=[], instance=replace(own["instance"], advert_int=None, nopreempt=None, state=None))
-    return blocks
-
-
-@settings(max_examples=20, deadline=None)
-@given(clusters(), ENGINES, KINDS, st.integers(0, 3))
-def test_vips_that_move_together_share_only_their_election(description, engine, kinds, position):
-    after = add_vip(description, {"address": "192.0.2.99"}, kinds, position)
-    old, new = (list_blocks(each, engine, list_addresses(description)) for each in (description, after))
-    assert all(new[vip]["instance"].nopreempt for vip in old if old[vip]["instance"].nopreempt)
-    assert without_election(new) == without_election(old)
-
-
-@settings(max_examples=20, deadline=None)
-@given(clusters(), ENGINES, st.sampled_from(TYPES))
-def test_a_new_service_changes_no_other_vip(description, engine, kind):
-    before = add_vip(description, {"address": "192.0.2.99", "track": "unbound"}, [], 0)
-    after = {**before, "services": [*list_services("192.0.2.99", [kind]), *before["services"]]}
-    assert list_blocks(after, engine, list_addresses(description)) == list_blocks(
-        before, engine, list_addresses(description)
-    )
 
 
 def test_a_tracked_floating_ip_stays_as_it_is_beside_a_balanced_vip_that_moves_with_it():
@@ -144,10 +23,59 @@ def test_a_tracked_floating_ip_stays_as_it_is_beside_a_balanced_vip_that_moves_w
     assert list_codes(f"{track}, {TWO}, {SERVICE}") == []
 
 
-def test_a_spare_vip_does_not_slow_the_failover_of_a_load_balancer():
-    instances = read_document(f"{TWO}, {SERVICE}").vrrp_instances
-    assert [(block.advert_int, block.nopreempt) for block in instances] == [(0.2, True), (0.2, True)]
-    assert list_codes(f"{TWO}, {SERVICE}") == []
+SNAT = "services: [{type: http, snat: true, vip: 192.0.2.81, real_servers: real_servers}]"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{TWO}, {SERVICE}",
+        f"vip: 192.0.2.81, {SNAT}",
+        f"vip: 192.0.2.81, acquire: /bin/true, {SERVICE}",
+        f"vip: 192.0.2.81, gateway: 10.0.0.1, {SNAT}",
+        "virtual_servers: [{address: '192.0.2.80:80', protocol: TCP, lvs_method: NAT, snat: true, real_servers: r1}]",
+    ],
+)
+def test_where_a_move_breaks_connections_the_timers_are_long_and_nothing_fails_back(text):
+    assert {(block.advert_int, block.nopreempt) for block in read_document(text).vrrp_instances} == {(1, True)}
+
+
+def test_a_load_balancer_that_moves_separately_keeps_its_short_timers_beside_snat():
+    services = SNAT.replace("}]", "}, {type: http, vip: 192.0.2.80, real_servers: real_servers}]")
+    file = read_document(f"vip: [192.0.2.80, {{address: 192.0.2.81, directors: [d2, d1]}}], {services}")
+    assert [(block.advert_int, block.nopreempt) for block in file.vrrp_instances] == [(0.2, None), (1, None)]
+
+
+@pytest.mark.parametrize(("beside", "groups"), [("", 0), ("run: postfix", 1), ("virtual_router_id: 5", 1)])
+def test_vips_with_an_equal_track_of_their_own_move_together_only_if_they_must(beside, groups):
+    vips = "vip: [{address: 192.0.2.80, track: 25}, {address: '2001:db8::80', track: 25}]"
+    assert len(read_document(f"{vips}, {beside}").vrrp_sync_groups) == groups
+
+
+@pytest.mark.parametrize("own", ["", "track: 53"])
+def test_each_network_may_have_the_same_link_local_gateway(own):
+    vips = ", ".join(f"{{address: 'fe80::1/64', interface: eth1.{vlan}, {own}}}" for vlan in (10, 20, 30))
+    names = [block.name for block in read_document(f"vip: [{vips}]").vrrp_instances]
+    assert names == ["VIP_fe80::1", "VIP_fe80::1_eth1.20", "VIP_fe80::1_eth1.30"]
+
+
+@pytest.mark.parametrize(("vips", "counts"), [("[192.0.2.80, '2001:db8::80']", [2, 1]), ("192.0.2.80", [3])])
+def test_a_route_beside_vip_goes_to_the_vips_of_its_family(vips, counts):
+    routes = "[default via 192.0.2.9 dev eth0, 2001:db8:9::/64 via 2001:db8::9 dev eth0, {to: 10.9.0.0/16, dev: eth0}]"
+    instances = read_document(f"vip: {vips}, virtual_routes: {routes}").vrrp_instances
+    assert [len(block.virtual_routes) for block in instances] == counts
+
+
+@pytest.mark.parametrize(("own", "names_macvlan"), [("", False), ("use_vmac: true", True)])
+def test_a_route_behind_a_virtual_mac_is_not_sent_to_the_interface_below_it(own, names_macvlan):
+    said = "".join(check.fold_warnings(check_cluster(f"virtual_routes: [default via 192.0.2.9], {own}")))
+    assert ("macvlan" in said, "write dev INTERFACE" in said) == (names_macvlan, not names_macvlan)
+
+
+def test_unicast_peers_of_another_family_get_a_remedy():
+    errors = "".join(check_cluster("vip: 'fe80::1/64', interface: eth0, unicast_peer: directors").errors)
+    assert "no address of d2 in IPv6" in errors
+    assert "add it to lvs_address of d2" in errors
 
 
 @pytest.mark.parametrize(

@@ -174,14 +174,14 @@ def test_a_role_check_fails_closed_beside_others():
     assert [bool(block.yield_on_failure) for block in document.vrrp_track_checks] == [False, True]
 
 
-def test_vips_move_together_only_if_they_have_the_same_track():
+def test_each_vip_with_its_own_track_moves_separately():
     own = "track: {port: 8008, path: /primary}"
     document = read_document(
         f"track: 80, vip: [192.0.2.80, {{address: 192.0.2.81, {own}}}, {{address: 192.0.2.82, {own}}}]"
     )
     tracked = [[line.name for line in instance.track_check] for instance in document.vrrp_instances]
-    assert tracked == [["service"], ["service_192.0.2.81"], ["service_192.0.2.81"]]
-    assert [group.group for group in document.vrrp_sync_groups] == [("VIP_192.0.2.81", "VIP_192.0.2.82")]
+    assert tracked == [["service"], ["service_192.0.2.81"], ["service_192.0.2.82"]]
+    assert document.vrrp_sync_groups == ()
 
 
 @pytest.mark.parametrize(

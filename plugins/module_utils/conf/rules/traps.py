@@ -77,6 +77,12 @@ def own_interface_is_tracked_anyway(context: RuleContext) -> None:
 def routes_can_be_watched(context: RuleContext) -> None:
     """keepalived watches only routes with an interface of their own, not that of a nexthop, and with its protocol."""
     blocks: list[tuple[Declared, str]] = [(instance, "virtual_routes") for instance in context.document.vrrp_instances]
+    device = "dev INTERFACE"
+    if any(
+        instance.use_vmac or instance.use_vmac_addr or instance.use_ipvlan
+        for instance in context.document.vrrp_instances
+    ):
+        device = "dev with the macvlan or ipvlan if the gateway is reached through a VIP there, else with the interface"
     for block, attribute in (*blocks, (context.document, "static_routes")):
         for position, route in enumerate(getattr(block, attribute)):
             if route.no_track:
@@ -88,7 +94,7 @@ def routes_can_be_watched(context: RuleContext) -> None:
             if not route.dev and route.type not in ("blackhole", "unreachable", "prohibit", "throw"):
                 reason = "has nexthops" if route.nexthops else "names no interface"
                 message = f"the route to {route.to} {reason}: keepalived does not watch it"
-                help_text = f"write {'' if route.nexthops else 'dev INTERFACE, or '}no_track if that is intended"
+                help_text = f"write {'' if route.nexthops else device + ', or '}no_track if that is intended"
                 context.warning("unwatched-route", message, block, attribute, help_text=help_text, item=position)
 
 

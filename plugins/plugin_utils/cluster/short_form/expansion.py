@@ -61,8 +61,10 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
     if addresses or list_blocks(config, "vrrp_instance"):
         config = {"peer_link": True, **config}
     if addresses:
-        balanced = services.find_balanced(wanted, config, [vip.address for vip in (*addresses, *gateways)])
-        marked = [vip._replace(is_balanced=vip.address in balanced) for vip in (*addresses, *gateways)]
+        every = [*addresses, *gateways]
+        balanced = services.find_balanced(wanted, config, [vip.address for vip in every])
+        with_snat = services.find_balanced(wanted, config, [vip.address for vip in every], having="snat")
+        marked = [vip._replace(is_balanced=vip.address in balanced, has_snat=vip.address in with_snat) for vip in every]
         routers.add_routers(reading, config, description, vips.join(marked) if gateways else marked)
     for service in wanted:
         services.add_service(reading, config, service, "NAT" if gateways else "DR")

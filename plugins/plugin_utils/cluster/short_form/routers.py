@@ -75,7 +75,7 @@ def add_routers(reading: Reading, config: Block, description: Block, addresses: 
         tracked = _add_trackers(reading, config, group)
         host_tracks.check_fit(reading, description, group.tracks, group.members)
         together: list[Block] = []
-        for members in vips.group_by_instance(group.members):
+        for members in vips.group_by_instance(vips.share_routes(group.members)):
             vip = members[0]._replace(is_balanced=any(member.is_balanced for member in members))
             defaults = {
                 **_choose_election(reading, config, group, vip),
@@ -98,20 +98,29 @@ def add_routers(reading: Reading, config: Block, description: Block, addresses: 
 
 def _group_by_track(reading: Reading, description: Block, addresses: Sequence[Vip]) -> list[_Group]:
     """Return the addresses by their checks. With active_active, the same check expands differently."""
-    groups: dict[tuple[str, bool], _Group] = {}
+    groups: dict[tuple[str, bool, str], _Group] = {}
     for vip in addresses:
         if vip.track is not None and description.get("gateway"):
             remedy = "write `track` beside `vip`"
             reading.refuse("bad-value", f"{vip.path}.track", "with a gateway, all addresses must move together", remedy)
-        key = repr(vip.track), vip.is_active_active
+        is_usual = vip.track is None and vip.is_active_active == is_on(description.get("active_active"))
+        is_apart = vip.track is not None or (vip.is_active_active and not is_usual)
+        key = repr(vip.track), vip.is_active_active, _find_bond(vip) if is_apart else ""
         if key not in groups:
             track, place = (description.get("track"), reading.root) if vip.track is None else (vip.track, vip.path)
-            is_usual = vip.track is None and vip.is_active_active == is_on(description.get("active_active"))
-            groups[key] = _Group(
-                "" if is_usual else f"_{vip.address}", read_tracks(reading, track, f"{place}.track"), []
-            )
+            groups[key] = _Group("" if is_usual else f"_{vip.label}", read_tracks(reading, track, f"{place}.track"), [])
         groups[key].members.append(vip)
     return list(groups.values())
+
+
+def _find_bond(vip: Vip) -> str:
+    """Return what a VIP with its own `track` must have in common with another to move with it.
+
+    A unit of `run` has one host, and a VRID that the user has chosen may stand for one virtual router.
+    """
+    if vip.units:
+        return "run"
+    return f"VRID {vip.keywords['virtual_router_id']}" if "virtual_router_id" in vip.keywords else vip.path
 
 
 def _add_trackers(reading: Reading, config: Block, group: _Group) -> Block:
@@ -139,14 +148,14 @@ def _choose_election(reading: Reading, config: Block, group: _Group, vip: Vip) -
     moving = group.list_moving_with(vip)
     has_checks = any(track.host_key != "ping" for track in group.tracks)
     can_hand_over = is_on(config["peer_link"]) and not has_checks and not reading.has_keepalived
-    is_fast = can_hand_over and any(other.is_balanced for other in moving)
+    is_move_harmless = all(other.keeps_connections for other in moving)
+    is_fast = can_hand_over and is_move_harmless
     defaults: Block = {"version": 3, "advert_int": _FAST_ADVERTS if is_fast else _USUAL_ADVERTS}
     settings = respell(get_options(config, "global_defs"), model.GlobalDefs)
     if reading.has_keepalived and "vrrp_garp_master_refresh" not in settings:
         defaults["garp_master_refresh"] = _KEEPALIVED_REFRESH
-    # Each move costs a floating IP connections. But weights and preferences work only by preemption.
-    has_floating_ip = not all(other.is_balanced for other in moving)
-    if has_floating_ip and not vip.has_preference and not _has_weights(reading, config, group.tracks, moving):
+    # A failback is one more move. But weights and preferences work only by preemption.
+    if not is_move_harmless and not vip.has_preference and not _has_weights(reading, config, group.tracks, moving):
         defaults["nopreempt"] = True
     return defaults
 

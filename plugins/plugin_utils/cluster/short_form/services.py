@@ -98,13 +98,17 @@ def _read_item(reading: Reading, written: object, path: str, vips: Sequence[str]
     return [Service(kind, written, path, _list_addresses(reading, written, path, vips), has_one_primary)]
 
 
-def find_balanced(services: Sequence[Service], config: Block, vips: Sequence[Address]) -> set[Address]:
-    """Return the VIPs that have a service, or a virtual server of the long form.
+def find_balanced(
+    services: Sequence[Service], config: Block, vips: Sequence[Address], having: str = ""
+) -> set[Address]:
+    """Return the VIPs that have a service, or a virtual server of the long form. having: only those with this keyword.
 
     A firewall mark, a range, or an address that is no instance's may depend on any of the VIPs, so all count then.
     """
-    blocks = [head or service.written for service in services for head, _origin in service.heads]
-    blocks += list_blocks(config, "virtual_server")
+    blocks = [{**service.written, **head} for service in services for head, _origin in service.heads]
+    blocks = [
+        block for block in (*blocks, *list_blocks(config, "virtual_server")) if not having or is_on(block.get(having))
+    ]
     groups = {str(group.get("name")): group.get("members") for group in list_blocks(config, "virtual_server_group")}
     members = [member for block in blocks for member in habits.as_list(groups.get(str(block.get("group"))) or block)]
     texts = {str(member.get("address") if isinstance(member, dict) else member) for member in members}

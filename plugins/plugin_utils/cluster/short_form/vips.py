@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
-from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name, quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import hints, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
@@ -55,6 +55,24 @@ class Vip(NamedTuple):
     has_preference: bool = False
     """Whether it has an order of directors of its own."""
     is_active_active: bool = False
+    has_snat: bool = False
+    """Whether one of its services may have `snat`."""
+    place: str = ""
+    """Its interface, if an earlier VIP has the same address in another network."""
+
+    @property
+    def label(self) -> str:
+        """What tells it from the other VIPs in the names of blocks."""
+        return f"{self.address}_{self.place}" if self.place else str(self.address)
+
+    @property
+    def keeps_connections(self) -> bool:
+        """Whether another director can continue its connections.
+
+        Those of a floating IP end on the host, `snat` gives them the director's own address, and a cloud needs seconds
+        to move the VIP.
+        """
+        return self.is_balanced and not self.has_snat and not is_on(self.keywords.get("acquire"))
 
     @property
     def keywords(self) -> Block:
@@ -64,7 +82,7 @@ class Vip(NamedTuple):
     @property
     def name(self) -> str:
         """That of its instance."""
-        return str(self.keywords.get("name", f"VIP_{self.address}"))
+        return str(self.keywords.get("name", f"VIP_{self.label}"))
 
     @property
     def moves_alone(self) -> bool:
@@ -81,7 +99,7 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
     """Return the valid items of `vip` or `gateway`. common: the keywords of vrrp_instance beside them."""
     if key == "gateway":
         common = {word: value for word, value in common.items() if word in _FOR_ALL}
-    vips = []
+    vips: list[Vip] = []
     for item, path in list_items(description.get(key), f"{reading.root}.{key}"):
         own = dict(item) if isinstance(item, dict) else {"address": item}
         hints.check_keys(reading, own, path, keys.OF_VIP, INSTANCE_KEYS)
@@ -102,6 +120,8 @@ def read_vips(reading: Reading, description: Block, key: str, common: Block) -> 
             )
         prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
         vip = Vip(parsed.ip, prefix, own, common, path, track, str(dev))
+        if any(other.address == vip.address for other in vips):
+            vip = vip._replace(place=format_name(vip.dev or vip.keywords.get("interface", "")))
         has_preference, is_active_active = (
             "directors" in own or "priority" in own,
             is_on(vip.keywords.get("active_active")),
@@ -125,6 +145,32 @@ def join(vips: Sequence[Vip]) -> list[Vip]:
         vip._replace(is_balanced=is_balanced, has_preference=has_preference, is_active_active=is_active_active)
         for vip in vips
     ]
+
+
+def share_routes(vips: Sequence[Vip]) -> list[Vip]:
+    """Return VIPs that move together, each without the routes and rules beside `vip` that belong to the other family.
+
+    Such a route needs the other VIP, which is not there yet when the first instance becomes master.
+    """
+    shared = [vip._replace(inherited=dict(vip.inherited)) for vip in vips]
+    for word in ("virtual_routes", "virtual_rules"):
+        heirs = [vip for vip in shared if word in vip.inherited and word not in vip.own and not vip.moves_alone]
+        if len({vip.address.version for vip in heirs}) > 1:
+            for vip in heirs:
+                lines = habits.as_list(vip.inherited.pop(word))
+                if own := [line for line in lines if _find_version(line) in (None, vip.address.version)]:
+                    vip.inherited[word] = own
+    return shared
+
+
+def _find_version(line: object) -> int | None:
+    """Return the IP version of the first address in a route or rule, which is a text or a mapping."""
+    for word in line.values() if isinstance(line, dict) else str(line).split():
+        if word in ("default6", "inet6"):
+            return 6
+        with contextlib.suppress(ValueError):
+            return ipaddress.ip_interface(str(word)).version
+    return None
 
 
 def _has_address(peers: object) -> bool:
@@ -151,11 +197,11 @@ def add_instance(reading: Reading, config: Block, members: Sequence[Vip], defaul
     if first.address.version == 6 and not first.address.is_link_local:  # RFC 9568, 5.2.9
         addresses.insert(0, str(_LINK_LOCAL + zlib.crc32(first.address.packed)))
         origins.insert(0, first.path)
-    derived = {"name": f"VIP_{first.address}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
+    derived = {"name": f"VIP_{first.label}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
     instance = override(_adapt_defaults(derived, first.keywords), first.keywords, model.VrrpInstance)
     instance["virtual_ipaddress"] = addresses
     if any(other.get("name") == instance["name"] for other in list_blocks(config, "vrrp_instance")):
-        instance["name"] = f"{instance['name']}_{first.address}"
+        instance["name"] = f"{instance['name']}_{first.label}"
     path = reading.append_block(config, "vrrp_instance", instance, first.path)
     for word in instance.keys() - first.own.keys():
         reading.places[f"{path}.{word}"] = f"{reading.root}.{word}" if word in first.inherited else first.path
