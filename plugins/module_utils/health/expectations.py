@@ -65,6 +65,7 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
         {"address": _normalise(item.address), "prefixlen": item.prefixlen, "interface": item.dev or interface}
         for item in instance.all_addresses
     ]
+    groups = [group.group or () for group in document.vrrp_sync_groups]
     router: Router = {
         "name": instance.name,
         "interface": interface,
@@ -84,6 +85,7 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
             "reset_connections": bool(instance.reset_connections),
             "redispatch": bool(instance.redispatch),
             "run": bool(instance.run),
+            "group": next((list(members) for members in groups if instance.name in members), []),
         },
     }
     blocks = [block for block in track_check.list_checks_of(document, instance) if not is_ambiguous(document, block)]

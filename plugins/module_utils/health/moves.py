@@ -20,12 +20,12 @@ def read_moves(status: Status | None) -> Moves:
 
 
 def count_takeovers(status: Status | None) -> dict[str, int]:
-    """Return how often the agent has become the master of each VIP."""
+    """Return how often the agent has become the master of each VIP. A play also asks one that it finds too old."""
     vrrp = status.get("vrrp") if status else None
     return {
-        address.partition("/")[0]: instance["counters"].get("became_master", 0)
+        address.partition("/")[0]: instance.get("counters", {}).get("became_master", 0)
         for instance in (vrrp["instances"].values() if vrrp else ())
-        for address in (*instance["virtual_ipaddress"], *instance["virtual_ipaddress_excluded"])
+        for address in (*instance.get("virtual_ipaddress", ()), *instance.get("virtual_ipaddress_excluded", ()))
     }
 
 

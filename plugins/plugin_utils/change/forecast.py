@@ -80,9 +80,8 @@ def predict_change(cluster: Cluster) -> Forecast:
         is_running = director.initial is not None and bool(director.initial.engine)
         if is_running and (nodes[host].file is None or (file is None and not director.leaves)):
             return Forecast([Notice(f"it is not known, because the play cannot compare the files of {host}")])
-        steps.append(
-            (host, replace(nodes[host], file=file, engine=engine, held=step.hold.instances if step.hold else ()))
-        )
+        after = replace(nodes[host], file=file, engine=engine, is_restarted=director.lacks_version)
+        steps.append((host, replace(after, held=step.hold.instances if step.hold else ())))
     forecast = predict(nodes, steps)
     if cluster.written is None:
         return forecast

@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count, printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Cause, Move, Node, Route
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import IN_PLACE, Cause, Move, Node, Route
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Requirements, Server, Service
@@ -59,7 +59,9 @@ def name_connections(count: int | None, whose: str = "its") -> str:
 
 
 def _count_local(node: Node, vips: Collection[str]) -> int | None:
-    return sum(node.report.get("sockets", {}).get(vip, 0) for vip in vips) if node.report else None
+    """Count the connections of the host's own programs. With a firewall mark, they may be those of a real server."""
+    marked = {service["address"] for service in _list_services(node, vips) if not service["port"]}
+    return sum(node.report.get("sockets", {}).get(vip, 0) for vip in set(vips) - marked) if node.report else None
 
 
 def _list_services(node: Node, vips: Collection[str]) -> list[Service]:
@@ -78,7 +80,7 @@ def _is_floating(nodes: Nodes, route: Route) -> bool:
 
 
 def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
-    """Describe VIPs that take the same way. None if they only start anew, which their clients do not notice."""
+    """Describe VIPs that take the same way. None if they only start anew, while the guard keeps them on lo."""
     route, vips = alike[0], [one.vip for one in alike]
     first = nodes[route.stations[0]]
     whose = "its" if len(vips) == 1 else "their"
@@ -132,7 +134,7 @@ def _judge_local(move: Move, vip: str) -> Notice:
     keywords = router["keywords"] if router and move.giver.engine == "agent" else {}
     if keywords.get("reset_connections") or keywords.get("run"):
         return _RESET
-    if move.cause is Cause.RESTART:  # the guard keeps the VIP on lo meanwhile
+    if move.cause in IN_PLACE:
         return _GO_ON
     if not keywords.get("finish_timeout") or not _are_linked(move) or move.cause is Cause.ENGINE:
         return _BREAK
@@ -143,7 +145,7 @@ def _judge_local(move: Move, vip: str) -> Notice:
 
 def _judge_balanced(move: Move, service: Service) -> Notice:
     """Say what becomes of the connections that the old master forwards."""
-    if move.cause is Cause.RESTART:
+    if move.cause in IN_PLACE:
         return _GO_ON
     if service["snat"] == MASQUERADE and move.source != move.target:
         return _BREAK
@@ -167,6 +169,8 @@ def _describe_shared(nodes: Nodes, steps: Steps) -> Iterator[Notice]:
             yield Notice(f"the clients of {host} will move to the other directors")
         elif _list_shared(before.file) != _list_shared(after.file):
             yield Notice(f"{host} will share other VIPs, which moves clients and can lose requests", breaks=True)
+        elif after.is_restarted and _list_shared(before.file):
+            yield Notice(f"{host} will restart its agent, which moves clients and can lose requests", breaks=True)
 
 
 def _list_shared(file: Requirements) -> list[list[str]]:

@@ -24,7 +24,7 @@ class Node:
     """A director at one moment. file: what it runs, or None.
 
     report: from before the play. None if the play leaves it out, and assumes that it runs the cluster configuration.
-    held: the instances that a joint change keeps in FAULT.
+    held: the instances that a joint change keeps in FAULT. is_restarted: it has got another agent.
     """
 
     file: Requirements | None
@@ -33,6 +33,7 @@ class Node:
     report: DirectorReport | None = None
     held: Collection[str] = ()
     is_standby: bool = False
+    is_restarted: bool = False
 
     def find_router(self, vip: str) -> Router | None:
         """Return the virtual router that has a VIP in its file."""
@@ -48,6 +49,11 @@ class Cause(enum.Enum):
     ENGINE = "it changes its engine"
     REMOVAL = "its file loses the VIP"
     RESTART = "the virtual router gets another identity, and starts anew"
+    REGROUPING = "keepalived gives it up for three advert intervals, because its sync group gets a new instance"
+
+
+IN_PLACE = (Cause.RESTART, Cause.REGROUPING)
+"""The causes after which the same director is master again."""
 
 
 class Move(NamedTuple):
@@ -121,11 +127,14 @@ class _Election:
             return Cause.ENGINE
         if new["name"] in after.held:
             return Cause.FAULT
+        running = {router["name"] for router in before.file["routers"]} if before.file else set()
+        if after.engine == "keepalived" and old["name"] == new["name"] and set(new["keywords"]["group"]) - running:
+            return Cause.REGROUPING
         return Cause.RESTART if _identify(old) != _identify(new) else None
 
     def _give_up(self, host: str, before: Node, cause: Cause) -> None:
         candidates = self._list_candidates()
-        others = [] if cause is Cause.RESTART else [other for other in candidates if other != host]
+        others = [] if cause in IN_PLACE else [other for other in candidates if other != host]
         self._move(next(iter(others or candidates), ""), cause, before)
 
     def _preempt(self) -> None:

@@ -182,6 +182,34 @@ def test_a_change_of_engine_breaks_the_connections_of_a_floating_ip():
     assert tell(cluster) == [f"!{MOVE}, then back to d1; its 3 open connections will break"]
 
 
+def test_only_keepalived_pauses_when_a_sync_group_grows():
+    second = router(address="192.0.2.81/24").replace("V {", "W {").replace("id 51", "id 52")
+    cluster = make_cluster(pair(), pair(rest=second + "vrrp_sync_group G {\ngroup {\nV\nW\n}\n}\n"))
+    assert tell(cluster) == []
+    for host, director in cluster.directors.items():
+        cluster = alter(
+            cluster, host, inspected=replace(director.inspected, engine="keepalived"), new_engine="keepalived"
+        )
+    assert tell(cluster) == [
+        f"VIP {VIP} will pause while d1 starts the virtual router anew; its 3 open connections will go on"
+    ]
+
+
+def test_a_new_agent_is_noticed_only_with_active_active():
+    for extra, count in (("", 0), ("active_active", 1)):
+        files = pair(extra, service())
+        assert len(tell(alter(make_cluster(files, files), "d2", needs_change=True, lacks_version=True))) == count
+
+
+def test_a_joint_change_takes_the_vip_of_a_second_master_and_resets_its_connections():
+    second = router(f"{FINISH}\nnopreempt", "192.0.2.81/24").replace("V {", "W {").replace("id 51", "id 52")
+    cluster = make_cluster(pair(rest=second), edited(pair(rest=second), "id 5", "id 6"))
+    cluster = alter(cluster, "d2", inspected=replace(cluster.directors["d2"].inspected, holds=("192.0.2.81",)))
+    assert tell(cluster) == [
+        "!VIP 192.0.2.81 will move from d2 to d1; its connections (none is open now) will be reset"
+    ]
+
+
 @pytest.mark.parametrize("instance", [{"state": "FAULT", "priority": 100}, {"state": "BACKUP", "priority": 1}])
 def test_a_backup_in_fault_or_standby_takes_nothing(instance):
     cluster = make_cluster(BALANCER, swapped(rest=service()))
