@@ -10,6 +10,8 @@ from .directors.files import VIP
 from .directors.servers import Attempts
 from .test_best_host import DEAD, HANGS, HEALTH, PASSES, ROLE, start
 
+RESOLVER = "{type: dns, UPSTREAM_CHECK: false}"
+
 
 @pytest.mark.parametrize(
     ("track", "a_minute"),
@@ -19,6 +21,7 @@ from .test_best_host import DEAD, HANGS, HEALTH, PASSES, ROLE, start
         ("{path: /health, yield_after: 8}", 60),
         ("{path: /health, fall: 1}", 295),
         (ROLE, 225),
+        (RESOLVER, 60),
     ],
 )
 def test_the_attempts_of_an_idle_host(monkeypatch, track, a_minute):
@@ -40,7 +43,7 @@ def find_latest_move(track, fault):
     return max(seconds)
 
 
-@pytest.mark.parametrize(("track", "fault"), [("25", DEAD), (HEALTH, DEAD), (HEALTH, HANGS)])
+@pytest.mark.parametrize(("track", "fault"), [("25", DEAD), (HEALTH, DEAD), (HEALTH, HANGS), (RESOLVER, HANGS)])
 def test_a_rest_delays_no_failover(monkeypatch, track, fault):
     with_rests = find_latest_move(track, fault)
     monkeypatch.setattr(TrackCheck, "find_pause", lambda *_arguments: 0.0)

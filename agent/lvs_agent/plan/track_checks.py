@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, Union
@@ -22,6 +22,7 @@ from ..checks.protocols.mysql import MysqlCheck
 from ..checks.protocols.pgsql import PgsqlCheck
 from ..checks.protocols.redis import RedisCheck
 from ..checks.protocols.tcp import TcpCheck
+from ..checks.protocols.udp import UdpCheck, trusts_silence
 from ..checks.protocols.upstream import UpstreamCheck
 from ..failure_kind import FailureKind
 from ..server_role import Role, classify_failure
@@ -109,10 +110,12 @@ class Places(NamedTuple):
 
 NO_PLACES = Places()
 CONNECTION_PAUSE = 5.0
-"""Seconds between two connections of a TCP_CHECK that passes. They only show whether the application accepts them."""
+"""Seconds between two connections of a TCP_CHECK that passes, or two datagrams that need no reply."""
 REQUESTS_IN_PATIENCE = 8
 """How often a healthy application is asked within yield_after. Only a request shows a bad response. With fewer of
 them, a master would yield noticeably later, or to a backup that has the same fault and does not know it yet."""
+DATAGRAMS_IN_PATIENCE = 3
+"""The same for a UDP_CHECK, whose usual failure is silence. A resolver stores each query, and shows it to its users."""
 
 
 @dataclass(frozen=True)
@@ -156,7 +159,10 @@ class TrackCheck:
             return 0.0 if condition.check.half_open else CONNECTION_PAUSE
         if self.fall == 1 or isinstance(condition.check, UpstreamCheck) or isinstance(condition, PageCondition):
             return 0.0
-        return min(self.patience.failure / REQUESTS_IN_PATIENCE, endpoint.timeout / 2)
+        if trusts_silence(condition.check):
+            return CONNECTION_PAUSE if self.patience.failure else 0.0
+        requests = DATAGRAMS_IN_PATIENCE if isinstance(condition.check, UdpCheck) else REQUESTS_IN_PATIENCE
+        return min(self.patience.failure / requests, endpoint.timeout / 2)
 
     def find_fall(self, condition: Condition) -> int:
         """Return the failures in a row that take a condition down."""
@@ -182,6 +188,7 @@ class TrackCheck:
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
     """The tracked checks by name."""
+    trackers = _map_instances(document)
     return {
         block.name: TrackCheck(
             tuple(dict.fromkeys(_conditions(document, block))),
@@ -191,10 +198,10 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             bool(block.init_fail),
             read_standby_signs(block),
             make_patience(block.yield_after, track_check.timeout(block)),
-            _list_places(document, block),
+            _list_places(block, trackers.get(block.name, ())),
             effective.primary_timeout(block) if block.one_primary else None,
             bool(block.same_data),
-            _list_vips(document, block),
+            _list_vips(trackers.get(block.name, ())),
             block.client_port or 0,
             _is_of_health(block),
         )
@@ -225,25 +232,30 @@ def unsupported(document: model.Document) -> Iterator[str]:
             yield from (f"vrrp_track_check {block.name}: {text}" for text in unsupported_settings(real, check))
 
 
-def _list_instances(document: model.Document, block: model.VrrpTrackCheck) -> list[model.VrrpInstance]:
-    return [one for one in document.vrrp_instances if block in track_check.list_checks_of(document, one)]
+def _map_instances(document: model.Document) -> dict[str, list[model.VrrpInstance]]:
+    """Return the instances that track each check, by its name."""
+    instances: dict[str, list[model.VrrpInstance]] = {}
+    for instance in document.vrrp_instances:
+        for block in track_check.list_checks_of(document, instance):
+            instances.setdefault(block.name, []).append(instance)
+    return instances
 
 
 def _is_of_health(block: model.VrrpTrackCheck) -> bool:
     return bool(block.yield_on_failure) and not block.one_primary
 
 
-def _list_vips(document: model.Document, block: model.VrrpTrackCheck) -> tuple[str, ...]:
-    lines = (line for instance in _list_instances(document, block) for line in instance.all_addresses)
+def _list_vips(instances: Sequence[model.VrrpInstance]) -> tuple[str, ...]:
+    lines = (line for instance in instances for line in instance.all_addresses)
     return tuple(str(ip_address(line.address.partition("%")[0])) for line in lines)
 
 
-def _list_places(document: model.Document, block: model.VrrpTrackCheck) -> Places:
+def _list_places(block: model.VrrpTrackCheck, instances: Sequence[model.VrrpInstance]) -> Places:
     if any(getattr(check, "connect_ip", None) for check in block.checks):
         return NO_PLACES
     return Places(
-        _list_vips(document, block),
-        frozenset(one.interface for one in _list_instances(document, block) if one.interface),
+        _list_vips(instances),
+        frozenset(one.interface for one in instances if one.interface),
         may_trust_socket=bool(block.yield_on_failure),
         client_port=0 if block.client_port_guessed else block.client_port or 0,
     )

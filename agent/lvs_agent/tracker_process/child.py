@@ -26,6 +26,7 @@ from ..network import format_endpoint
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
+from ..throttle import Throttle
 from ..vrrp.fitness import Fitness, Grade, dump_grade, load_grade
 from . import binding, hold
 from .rests import Rests
@@ -127,6 +128,7 @@ class Tracker:
         self._only_at_vip: set[CheckKey] = set()
         """The conditions whose application listens on no other address."""
         self._reported: messages.TrackedChecks | None = None
+        self._report = Throttle(loop, self._send_report, lambda: len(self._plans)).request
 
     def configure(self, document: model.Document) -> None:
         """Run the checks that the document tracks."""
@@ -307,7 +309,7 @@ class Tracker:
         self._verdicts.record(name, condition, text, self._loop.now(), **result)
         self._report()
 
-    def _report(self) -> None:
+    def _send_report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
         unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
         failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)

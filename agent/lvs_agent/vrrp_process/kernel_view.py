@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..link import debounce
 from ..link import state as link
+from ..throttle import Throttle
 
 if TYPE_CHECKING:
     from ..link.netlink_io import Monitor
@@ -41,10 +42,12 @@ class Changes:
 class KernelView:
     """`changed` is called when there is something to `read`."""
 
-    def __init__(self, loop: Loop, monitor: Monitor, changed: Callable[[], None]) -> None:
+    def __init__(
+        self, loop: Loop, monitor: Monitor, changed: Callable[[], None], count_routers: Callable[[], int]
+    ) -> None:
         self.reported: link.Links = {}
         self.debounced: link.Links = {}
-        self._loop, self._changed = loop, changed
+        self._loop, self._changed = loop, Throttle(loop, changed, count_routers).request
         self._monitor = monitor
         self._steadies: debounce.DebouncedStates = {}
         self._delays: debounce.Delays = {}
@@ -53,8 +56,12 @@ class KernelView:
 
     def start(self) -> None:
         """Read the present state and follow it from now on."""
-        self._loop.watch(self._monitor.fileno(), _READ, lambda _events: self._changed())
+        self._loop.watch(self._monitor.fileno(), _READ, self._on_readable)
         self._dump()
+
+    def _on_readable(self, _events: int) -> None:
+        self._read_some()  # or the socket would stay readable during a pause
+        self._changed()
 
     def configure(self, delays: debounce.Delays, *, routes: bool) -> None:
         """Set the delays by interface. routes: whether the removal of routes and rules has to be noticed."""

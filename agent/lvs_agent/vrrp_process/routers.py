@@ -19,6 +19,7 @@ from ..control import events
 from ..ipc import messages
 from ..link.settings_io import is_ipv6_router
 from ..plan import vrrp as plan_vrrp
+from ..throttle import Throttle
 from ..vrrp import group, overheard, track
 from ..vrrp.batching import MANY, next_wake
 from ..vrrp.events import (
@@ -86,8 +87,6 @@ _EXPIRED = TimerExpired()
 _advert_received = functools.lru_cache(maxsize=256)(AdvertReceived)  # a master repeats the same values
 _FREQUENT = (TimerExpired, AdvertReceived)
 _GROUP_NOTICES = {State.MASTER: Notice.MASTER, State.BACKUP: Notice.BACKUP, State.FAULT: Notice.FAULT}
-_FEW, _A_SECOND = 200, 20_000
-"""Up to _FEW tracked objects each verdict is handled at once; with more, _A_SECOND of them are handled per second."""
 _READ, _WRITE = 0x001, 0x004  # EPOLLIN, EPOLLOUT
 
 
@@ -96,7 +95,10 @@ class Routers:
 
     def __init__(self, loop: Loop, send_to_parent: messages.Send, host: Host) -> None:
         self.loop, self.send_to_parent, self.scripts, self.clock = loop, send_to_parent, host.scripts, host.clock
-        self.netlink, self.view = host.netlink, KernelView(loop, host.monitor, self._on_link_messages)
+        self.netlink, self.view = (
+            host.netlink,
+            KernelView(loop, host.monitor, self._on_link_messages, lambda: len(self.routers)),
+        )
         self.static_objects = StaticObjects(self.netlink, self.view.read_all)
         self.pacer = Pacer(loop, host.announcer)
         self.plan = plan_vrrp.Plan()
@@ -161,7 +163,8 @@ class Routers:
             ),
         )
         self.strangers = Strangers(loop, host.stranger_listener, lambda: self.links)
-        self._gathering = False  # whether changed verdicts are being collected
+        self._is_configuring = False
+        self._verdict_passes = Throttle(loop, self._apply_verdicts, lambda: len(self.routers))
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that no state is notified twice
         self.reloads = 0
@@ -377,13 +380,13 @@ class Routers:
         """Track what the plan tracks. Verdicts are applied only after the routers have their new plans, so that a
         tracked object added or removed by a reload causes no fault in a master.
         """
-        self._gathering = True
+        self._is_configuring = True
         self.tracking.configure(self.plan.tracking, presumed=presumed)
         self.filter.configure(
             self.plan.no_accept, presumed=presumed and bool(self.tracking.verdicts.get(TRACKED_AS, 1))
         )
         self._track_interfaces()
-        self._gathering = False
+        self._is_configuring = False
 
     # interfaces
 
@@ -526,22 +529,12 @@ class Routers:
         self.tracking.update_interfaces(self.links, {each.name for each in tracked if each.kind == "interface"})
 
     def _verdicts_changed(self) -> None:
-        """Apply changed verdicts at once or, with many tracked objects, collect them for up to a second."""
         self.continuity.save_soon()
-        if self._gathering:
-            return
-        many = sum(len(router.plan.tracked) for router in self.routers.values())
-        if many <= _FEW:
-            self._apply_verdicts()
-        else:
-            self._gathering = True
-            self.loop.wake(
-                "verdicts", self.loop.now() + min(1.0, many / _A_SECOND), lambda _now: self._apply_verdicts()
-            )
+        if not self._is_configuring:
+            self._verdict_passes.request()
 
     def _apply_verdicts(self) -> None:
         """Apply the present verdicts to all routers that track something."""
-        self._gathering = False
         for router in list(self.routers.values()):
             if router.plan.tracked:
                 self._apply_tracking(router)

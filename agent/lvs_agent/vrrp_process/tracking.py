@@ -135,8 +135,7 @@ class Tracking:
         before = self.roles
         self.roles = {key: role for key, role in before.items() if key[0] != "check"}
         self.roles.update((("check", name), role) for name, role in message.roles.items())
-        self._apply_checks()
-        if is_graded_anew or self.roles != before:
+        if self._apply_checks() or is_graded_anew or self.roles != before:
             self._changed()
 
     def find_fitness(self, each: track.Tracked) -> Fitness:
@@ -158,7 +157,9 @@ class Tracking:
             return Symptom(is_slow=status == TIMED_OUT)
         return Symptom(error_interval=self._plans[each.name].interval)
 
-    def _apply_checks(self) -> None:
+    def _apply_checks(self) -> bool:
+        """Take over the tracker's verdicts, and return whether any has changed."""
+        has_changed = False
         for name in self._check_names & self._check_verdicts.keys():
             up = int(self._check_verdicts[name])
             if self.verdicts["check", name] != up:
@@ -166,7 +167,8 @@ class Tracking:
                 if ("check", name) not in self.unasked:
                     what = f"is {_verdict_text('check', up)}: {self._check_texts.get(name, '')}"
                     log.info(events.TRACKED, "check", name, what)
-                self._changed()
+                has_changed = True
+        return has_changed
 
     def close(self) -> None:
         """Close the BFD sessions as administratively down, so that the peers see no failure."""
