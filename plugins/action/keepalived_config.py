@@ -43,5 +43,8 @@ class ActionModule(ScopedAction):
         result["warnings"] = [*result.get("warnings", ()), *answer.pop("warnings", ())]
         result.update(answer)
         if result.get("changed"):
-            result["diff"] = output.diff(configuration.get_path(args), before, text or after, differ=differ)
+            path = configuration.get_path(args)
+            result["diff"] = output.diff(path, before, text or after, differ=differ)
+            if text and differ is False:
+                result["diff"].update(output.diff_mode(path))
         return result

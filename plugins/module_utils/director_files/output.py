@@ -54,6 +54,11 @@ def diff(path: str, before: str, after: str, *, differ: bool | None = None) -> d
     return {"before_header": path, "after_header": path, "before": shown[0], "after": shown[1] + note}
 
 
+def diff_mode(path: str) -> dict[str, str]:
+    """The line for --diff about a keepalived.conf that has another owner or mode."""
+    return {"prepared": f"{path} gets the owner root and the mode 0640\n"}
+
+
 FINDING_KEYS = ("level", "code", "message", "help", "file", "line", "column")
 
 

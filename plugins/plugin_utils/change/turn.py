@@ -116,7 +116,7 @@ class Turn:
             if self.old and self.wanted:  # all of a first file is new
                 shown.append(diffs.compare_documents(self.old, self.wanted))
         if preview.mode_differs:
-            shown.append({"prepared": f"{self.path} gets the owner root and the mode 0640\n"})
+            shown.append(output.diff_mode(self.path))
         return [*shown, *preview.diffs, {"prepared": "".join(f"systemctl {order}\n" for order in preview.orders)}]
 
     def needs_table(self, *, shows_diff: bool) -> bool:

@@ -79,7 +79,9 @@ def test_the_file_is_written_once_and_readable_by_root_only(config):
     assert answer["needs"].items() >= NEEDS.items()
 
     FILE.chmod(0o644)
-    assert config(TEXT)[0]["changed"]
+    answer, _ = config(TEXT)
+    assert answer["changed"]
+    assert "the mode 0640" in answer["diff"]["prepared"]
     assert FILE.stat().st_mode & 0o7777 == 0o640
 
     assert config(state="absent")[0]["changed"]
