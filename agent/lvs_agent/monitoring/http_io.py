@@ -13,7 +13,7 @@ import logging
 import re
 import select
 import socket
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from http import HTTPStatus
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address
 from typing import TYPE_CHECKING, Callable, NamedTuple
@@ -160,10 +160,16 @@ class Listener:
         """Why the socket cannot be opened; it is tried again meanwhile."""
         self.clients: dict[int, _Client] = {}
         self._allowed: Sequence[IPv4Network | IPv6Network] = ()
+        self._closed_vips: Container[str] = ()
 
-    def configure(self, place: tuple[str, int] | None, allowed: Sequence[IPv4Network | IPv6Network] = ()) -> None:
+    def configure(
+        self,
+        place: tuple[str, int] | None,
+        allowed: Sequence[IPv4Network | IPv6Network] = (),
+        closed_vips: Container[str] = (),
+    ) -> None:
         """Listen on this address and port; None: do not listen. allowed: who may ask; everybody if it is empty."""
-        self._allowed = allowed
+        self._allowed, self._closed_vips = allowed, closed_vips
         if place == self.place and (self.sock is not None or place is None):
             return
         self.close()
@@ -195,7 +201,10 @@ class Listener:
             return
         client = _Client(self, sock)
         if not self._is_allowed(peer[0]):
-            client.refuse(make_text_response(403, f"{_parse_peer(peer[0])} is not in metrics_allow"))
+            client.refuse(make_text_response(403, f"{_parse_address(peer[0])} is not in metrics_allow"))
+            return
+        if str(_parse_address(sock.getsockname()[0])) in self._closed_vips:
+            client.refuse(make_text_response(403, "a VIP answers only the hosts in metrics_allow"))
             return
         if len(self.clients) >= CLIENTS:
             silent = next((each for each in self.clients.values() if not each.has_request), None)
@@ -208,7 +217,7 @@ class Listener:
         self.loop.wake(("metrics", sock.fileno()), self.loop.now() + CONNECTION_TIMEOUT, lambda _now: self.drop(client))
 
     def _is_allowed(self, peer: str) -> bool:
-        return not self._allowed or any(_parse_peer(peer) in network for network in self._allowed)
+        return not self._allowed or any(_parse_address(peer) in network for network in self._allowed)
 
     def ask(self, client: _Client, request: Request) -> None:
         """Have a request answered, if there is room for it."""
@@ -266,7 +275,7 @@ def _open_socket(place: tuple[str, int]) -> socket.socket:
     return sock
 
 
-def _parse_peer(peer: str) -> IPv4Address | IPv6Address:
-    """The address of a client. A listener on :: sees an IPv4 client as ::ffff:ADDRESS."""
-    address = ip_address(peer.partition("%")[0])
+def _parse_address(text: str) -> IPv4Address | IPv6Address:
+    """Return the address of one end of a connection. A listener on :: sees IPv4 as ::ffff:ADDRESS."""
+    address = ip_address(text.partition("%")[0])
     return (address.ipv4_mapped or address) if isinstance(address, IPv6Address) else address

@@ -218,7 +218,7 @@ class Parent:
         """Start the children that the file needs, stop those it does not need, reload the others."""
         http = http_settings(self.config.document)
         self.routes.configure(self.config.document, has_page=http.has_page, listens=http.place is not None)
-        self.exposition.configure(http.place, http.allowed)
+        self.exposition.configure(http.place, http.allowed, http.closed_vips)
         if self.server is not None:
             self.server.admit(self._callbacks.socket_group(self.config.document))
         self.supervisor.pass_on(messages.LoadedFile(self.config.sha256))

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ipaddress import IPv4Network, IPv6Network, ip_interface
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_interface
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
@@ -68,13 +68,19 @@ class HttpSettings(NamedTuple):
     place: tuple[str, int] | None = None
     allowed: tuple[IPv4Network | IPv6Network, ...] = ()
     has_page: bool = True
+    closed_vips: frozenset[str] = frozenset()
+    """The listener refuses requests to these, which any client can reach, unless the file says who may ask."""
 
     def find_page(self) -> tuple[str, int]:
         """Return where other hosts find the status page. The address is empty for any, the port 0 without a page."""
         if self.place is None or not self.has_page:
             return "", 0
-        address = ip_interface(self.place[0].partition("%")[0]).ip
+        address = _parse_address(self.place[0])
         return ("", 0) if address.is_loopback else ("" if address.is_unspecified else str(address), self.place[1])
+
+
+def _parse_address(text: str) -> IPv4Address | IPv6Address:
+    return ip_interface(text.partition("%")[0]).ip
 
 
 def http_settings(document: model.Document) -> HttpSettings:
@@ -86,6 +92,8 @@ def http_settings(document: model.Document) -> HttpSettings:
     allowed = tuple(
         ip_interface(f"{where}/{int(length)}" if slash else where).network for where, slash, length in words
     )
-    return HttpSettings(
-        (glob.metrics.address, glob.metrics.port or METRICS_PORT), allowed, glob.status_page is not False
-    )
+    place = glob.metrics.address, glob.metrics.port or METRICS_PORT
+    is_on_all_addresses = _parse_address(place[0]).is_unspecified
+    vips = document.list_vips() if is_on_all_addresses and not allowed else ()
+    closed_vips = frozenset(str(_parse_address(vip)) for vip in vips)
+    return HttpSettings(place, allowed, glob.status_page is not False, closed_vips)

@@ -156,7 +156,7 @@ def test_a_listener_retries_and_is_a_problem_meanwhile(served, monkeypatch, rese
 def test_the_page_can_be_turned_off(served) -> None:
     text = "global_defs {\n@lvs_agent metrics ::\n@lvs_agent status_page off\n@lvs_agent metrics_allow 10.0.0.0/08\n}\n"
     settings = http_settings(conf.read(text, "a.conf").document)
-    assert settings == (("::", 9650), (ip_network("10.0.0.0/8"),), False)
+    assert settings == (("::", 9650), (ip_network("10.0.0.0/8"),), False, frozenset())
     assert served.get("/") == 200
     served.routes.configure(served.document, has_page=settings.has_page)
     assert [served.get(path) for path in ("/", "/status.json", "/metrics", "/master/a%20b")] == [404, 404, 200, 200]
@@ -167,6 +167,26 @@ def test_the_page_can_be_turned_off(served) -> None:
 )
 def test_networks(served, networks, status) -> None:
     served.listener.configure(served.listener.place, [ip_network(each) for each in networks.split()])
+    assert {served.get(path) for path in ("/", "/metrics", "/master/a%20b")} == {status}
+
+
+@pytest.mark.parametrize(
+    ("lines", "closed"),
+    [
+        ("metrics ::", {"2001:db8::a"}),
+        ("metrics 2001:db8::a", set()),
+        ("metrics ::\n@lvs_agent metrics_allow ::/0", set()),
+    ],
+)
+def test_a_vip_is_closed_unless_the_file_allows_it(lines, closed) -> None:
+    instance = "vrrp_instance a {\ninterface eth0\nvirtual_router_id 1\nvirtual_ipaddress {\n2001:DB8:0::A/64\n}\n}\n"
+    text = f"global_defs {{\n@lvs_agent {lines}\n}}\n{instance}"
+    assert http_settings(conf.read(text, "a.conf").document).closed_vips == closed
+
+
+@pytest.mark.parametrize(("vip", "status"), [("127.0.0.1", 403), ("192.0.2.80", 200)])
+def test_a_closed_vip_shows_nothing(served, vip, status) -> None:
+    served.listener.configure(served.listener.place, (), {vip})
     assert {served.get(path) for path in ("/", "/metrics", "/master/a%20b")} == {status}
 
 
