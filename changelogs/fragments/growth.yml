@@ -13,5 +13,5 @@ bugfixes:
   - >-
     short form - A link-local address such as ``fe80::1`` can be the VIP of any number of networks. From the second one on, the name of the
     instance ends with the interface.
-  - short form - If IPv4 and IPv6 VIPs move together, each gets only the ``virtual_routes`` and ``virtual_rules`` of its own family.
+  - short form - A route beside ``vip`` is set with the VIP that it needs, so a move of several VIPs no longer logs that the kernel refuses it.
   - The warning ``unwatched-route`` no longer advises the interface below a virtual MAC address, which would break the route.

@@ -59,11 +59,26 @@ def test_each_network_may_have_the_same_link_local_gateway(own):
     assert names == ["VIP_fe80::1", "VIP_fe80::1_eth1.20", "VIP_fe80::1_eth1.30"]
 
 
-@pytest.mark.parametrize(("vips", "counts"), [("[192.0.2.80, '2001:db8::80']", [2, 1]), ("192.0.2.80", [3])])
-def test_a_route_beside_vip_goes_to_the_vips_of_its_family(vips, counts):
-    routes = "[default via 192.0.2.9 dev eth0, 2001:db8:9::/64 via 2001:db8::9 dev eth0, {to: 10.9.0.0/16, dev: eth0}]"
-    instances = read_document(f"vip: {vips}, virtual_routes: {routes}").vrrp_instances
+@pytest.mark.parametrize(
+    ("route", "counts"),
+    [
+        ("default via 192.0.2.9 dev eth0", [1, 1, 0]),
+        ("default via 192.0.2.9 dev eth0 src 192.0.2.80", [1, 0, 0]),
+        ("{to: 10.9.0.0/16, via: 10.0.0.9, dev: eth1}", [0, 1, 0]),
+        ("2001:db8:9::/64 via 2001:db8::9 dev eth0", [0, 0, 1]),
+        ("default dev eth1", [1, 1, 1]),
+    ],
+)
+def test_a_route_beside_vip_goes_to_the_vips_that_it_needs(route, counts):
+    vips = "[192.0.2.80, 10.0.0.80/16, '2001:db8::80']"
+    instances = read_document(f"vip: {vips}, virtual_routes: [{route}]").vrrp_instances
     assert [len(block.virtual_routes) for block in instances] == counts
+
+
+def test_vips_with_one_vrid_stay_one_instance_with_all_routes():
+    text = "vip: [192.0.2.80, 192.0.2.81], virtual_router_id: 5, virtual_routes: [default dev eth0 src 192.0.2.81]"
+    (instance,) = read_document(text).vrrp_instances
+    assert len(instance.virtual_routes) == 1
 
 
 @pytest.mark.parametrize(("own", "names_macvlan"), [("", False), ("use_vmac: true", True)])

@@ -75,7 +75,9 @@ def add_routers(reading: Reading, config: Block, description: Block, addresses: 
         tracked = _add_trackers(reading, config, group)
         host_tracks.check_fit(reading, description, group.tracks, group.members)
         together: list[Block] = []
-        for members in vips.group_by_instance(vips.share_routes(group.members)):
+        instances = vips.group_by_instance(group.members)
+        # A reload of keepalived may delete a route that one instance loses, although another still has it.
+        for members in instances if reading.has_keepalived else vips.share_routes(instances):
             vip = members[0]._replace(is_balanced=any(member.is_balanced for member in members))
             defaults = {
                 **_choose_election(reading, config, group, vip),

@@ -147,30 +147,40 @@ def join(vips: Sequence[Vip]) -> list[Vip]:
     ]
 
 
-def share_routes(vips: Sequence[Vip]) -> list[Vip]:
-    """Return VIPs that move together, each without the routes and rules beside `vip` that belong to the other family.
+def share_routes(instances: Sequence[Sequence[Vip]]) -> list[list[Vip]]:
+    """Return the VIPs of each instance without the routes and rules beside `vip` that need another instance's VIP.
 
-    Such a route needs the other VIP, which is not there yet when the first instance becomes master.
+    In a sync group, that one may not be there yet when the first instance becomes master.
     """
-    shared = [vip._replace(inherited=dict(vip.inherited)) for vip in vips]
+    shared = [[vip._replace(inherited=dict(vip.inherited)) for vip in members] for members in instances]
     for word in ("virtual_routes", "virtual_rules"):
-        heirs = [vip for vip in shared if word in vip.inherited and word not in vip.own and not vip.moves_alone]
-        if len({vip.address.version for vip in heirs}) > 1:
-            for vip in heirs:
-                lines = habits.as_list(vip.inherited.pop(word))
-                if own := [line for line in lines if _find_version(line) in (None, vip.address.version)]:
-                    vip.inherited[word] = own
+        heirs = [
+            one for one in shared if word in one[0].inherited and word not in one[0].own and not one[0].moves_alone
+        ]
+        if len(heirs) > 1:
+            vips = [vip for members in heirs for vip in members]
+            lines = [(line, _find_needed(line, vips)) for line in habits.as_list(vips[0].inherited[word])]
+            for members in heirs:
+                del members[0].inherited[word]  # an instance has the keywords of its first VIP
+                if own := [line for line, needed in lines if any(vip.path in needed for vip in members)]:
+                    members[0].inherited[word] = own
     return shared
 
 
-def _find_version(line: object) -> int | None:
-    """Return the IP version of the first address in a route or rule, which is a text or a mapping."""
+def _find_needed(line: object, vips: Sequence[Vip]) -> set[str]:
+    """Return the paths of the VIPs that a route or rule names, else of those in its gateway's network or its family."""
+    named = []
     for word in line.values() if isinstance(line, dict) else str(line).split():
-        if word in ("default6", "inet6"):
-            return 6
         with contextlib.suppress(ValueError):
-            return ipaddress.ip_interface(str(word)).version
-    return None
+            named.append(ipaddress.ip_interface(str(word)).ip)
+    stated = [vip for vip in vips if vip.prefix != keys.AUTO]  # the host has its own address in the other networks
+    networks = {vip.path: ipaddress.ip_interface(f"{vip.address}/{vip.prefix}").network for vip in stated}
+    return (
+        {vip.path for vip in vips if vip.address in named}
+        or {path for path, network in networks.items() if any(address in network for address in named)}
+        or {vip.path for vip in vips if named and vip.address.version == named[0].version}
+        or {vip.path for vip in vips}
+    )
 
 
 def _has_address(peers: object) -> bool:
