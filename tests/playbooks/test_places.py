@@ -82,3 +82,16 @@ def test_the_preview_of_adopt_has_the_settings_of_the_project_but_not_its_python
     output = play(tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": [*preview, summary]})
     assert "logs in as ops" in output
     assert output.count("PLAY RECAP") == 1, "the preview shows its result, not all its tasks"
+
+
+def test_a_failed_preview_of_adopt_shows_the_reason_without_the_other_tasks(tmp_path):
+    inventory = {"all": {"hosts": {"d1": HERE}}}
+    (tmp_path / "inventory.yml").write_text(json.dumps(inventory))
+    steps = [{"name": "An earlier step", "ansible.builtin.ping": {}}, {"ansible.builtin.fail": {"msg": "{{ 6 * 7 }}x"}}]
+    (tmp_path / "site.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": steps}]))
+    tasks = yaml.safe_load((ROOT / "playbooks/adopt.yml").read_text())[0]["tasks"]
+    preview = [task for task in tasks if "the site playbook" in task["name"]]
+    variables = {"lvs_adopt_made": {"dest": str(tmp_path)}}
+    output = play(tmp_path, inventory, {"hosts": "all", "vars": variables, "tasks": preview})
+    assert "42x" in output
+    assert "TASK [An earlier step]" not in output

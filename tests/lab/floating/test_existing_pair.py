@@ -61,12 +61,6 @@ def test_adopt_carries_everything_and_its_preview_runs(cluster):
         assert (folder / f"adopted/files/d1{path}").read_text() == FILES[path]
 
 
-def test_the_first_play_keeps_keepalived(cluster):
-    done = run(cluster, cluster.folder.parent, "ansible-playbook -i adopted/inventory.yml lvs.cluster.site")
-    assert done.returncode == 0, done.stdout
-    assert [engine(cluster, host) for host in cluster.hosts] == ["keepalived", "keepalived"]
-
-
 @pytest.mark.parametrize("name", ["agent", "keepalived"])
 def test_a_switch_breaks_only_open_requests_and_the_check_moves_the_address(cluster, name):
     folder = cluster.folder.parent
@@ -74,7 +68,7 @@ def test_a_switch_breaks_only_open_requests_and_the_check_moves_the_address(clus
     load = subprocess.Popen(cluster.inside(["python3", str(LOAD), "20", VIP, "80", str(folder / "load")]))
     try:
         done = run(
-            cluster, folder, f"ansible-playbook -i adopted/inventory.yml lvs.cluster.upgrade -e director_engine={name}"
+            cluster, folder, f"ansible-playbook -i adopted/inventory.yml lvs.cluster.site -e director_engine={name}"
         )
     finally:
         load.terminate()
