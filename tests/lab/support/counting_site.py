@@ -5,6 +5,8 @@
 The routes are in use at the same time: `services` on two linked directors with ip_vs, `track` on the databases' hosts,
 HAProxy, and the database's own client, which writes to the true primary. With COUNT_LAST_RELEASE=1 in the environment,
 the last release serves two more VIPs, which are measured but not judged.
+
+Long because each event is one method, and they all work on the same hosts and clients.
 """
 
 from __future__ import annotations
