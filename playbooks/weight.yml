@@ -3,23 +3,20 @@
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_value=5 [-e weight_port=80]
 # ansible-playbook lvs.cluster.weight -e weight_server=192.0.2.11 -e weight_reset=true
 # Gives a real server another weight than the description does, on all directors, until it is reset. weight_server is an
-# address, a name in the agent's status, or a host in the inventory.
+# address, a name in the agent's status, a host or group in the inventory, or a list of these.
 # Directors of other clusters, which do not have the server, are not changed. Nothing is changed if no director has the
 # server, or if one of the directors refuses, as one that runs keepalived does. A director that is dead or broken fails alone.
 - name: Find the directors
   ansible.builtin.import_playbook: groups.yml
   vars:
-    lvs_recalls_addresses: "{{ weight_server | default('') in groups['all'] }}"
+    lvs_recalls_addresses: "{{ weight_server | default('') | lvs.cluster.named_servers(groups) | select('in', groups['all']) | list | length > 0 }}"
 
 - name: Set the weight of a real server, or reset it
   hosts: "{{ lvs_directors_group | default(hostvars[groups['all'][0]].lvs_directors_group) | default('directors') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars:
-    lvs_weight_known: "{{ hostvars[weight_server] | default({}) }}"
-    lvs_weight_addresses: >-
-      {{ lvs_variables.imported[weight_server].lvs_address | default(lvs_weight_known.lvs_address)
-      | default(lvs_weight_known.lvs_found.addresses) | default(lvs_weight_known.ansible_host) | default(weight_server) }}
+    lvs_weight_servers: "{{ weight_server | lvs.cluster.named_servers(groups, hostvars, lvs_variables.imported) }}"
     lvs_weight_answers: "{{ ansible_play_hosts | map('extract', hostvars, 'lvs_weight_seen') | list }}"
   tasks:
     - name: Check the variables
@@ -32,7 +29,7 @@
 
     - name: Find the directors that use the server, and check that its weight can be set
       lvs.cluster.real_server_weight: &weight_asked
-        server: "{{ [lvs_weight_addresses] | flatten }}"
+        server: "{{ lvs_weight_servers.values() | flatten }}"
         port: "{{ weight_port | default(omit) }}"
         weight: "{{ weight_value | default(omit) }}"
         state: "{{ 'present' if weight_value is defined else 'absent' }}"
@@ -52,6 +49,15 @@
           {% for host in ansible_play_hosts if hostvars[host].lvs_weight_seen.refused is defined
           %}{{ host }}: {{ hostvars[host].lvs_weight_seen.msg }}; {% endfor %}nothing was changed
       when: lvs_weight_answers | selectattr('refused', 'defined') | list != []
+      run_once: true
+
+    - name: Refuse a list with a server that no director has
+      ansible.builtin.fail:
+        msg: "{{ item.key }} is a real server of no director that has responded; nothing was changed"
+      loop: "{{ lvs_weight_servers | dict2items }}"
+      when:
+        - lvs_weight_servers | length > 1
+        - lvs_weight_answers | map(attribute='known', default=[]) | flatten | intersect(item.value) | length == 0
       run_once: true
 
     - name: Say what clients will notice

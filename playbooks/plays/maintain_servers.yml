@@ -46,6 +46,7 @@
           lvs.cluster.real_server_state:
             server: "{{ lvs_maintain_server.addresses }}"
             state: maintenance
+            sticky_timeout: "{{ drain_timeout | default(300) }}"
             floor: "{{ drain_floor | default(1) }}"
           loop: "{{ lvs_maintain_server.directors }}"
           delegate_to: "{{ item }}"
@@ -64,6 +65,23 @@
 
     - name: Maintain the server, and return it to service
       block:
+        - name: Let a rollback in during the wait
+          lvs.cluster.play_lock:
+            state: waiting
+          loop: "{{ hostvars['localhost'].lvs_maintain_plan.directors }}"
+          delegate_to: "{{ item }}"
+
+        # After a reload they would only come back.
+        - name: Let the sticky clients finish
+          lvs.cluster.real_server_state:
+            server: "{{ lvs_maintain_server.addresses }}"
+            state: drained
+            deadline: "{{ drain_timeout | default(300) }}"
+            floor: "{{ drain_floor | default(1) }}"
+          loop: "{{ (lvs_maintain_drained.results | rejectattr('is_backup') | selectattr('sessions') | map(attribute='item') | list)[:1] }}"
+          delegate_to: "{{ item }}"
+          when: drain_reload is defined
+
         - name: Ask the application to end its lasting connections
           lvs.cluster.unit_reload:
             units: "{{ drain_reload }}"
@@ -88,10 +106,17 @@
             server: "{{ lvs_maintain_server.addresses }}"
             state: drained
             deadline: "{{ lvs_maintain_seconds_left }}"
+            sticky_timeout: "{{ 0 if drain_reload is defined else omit }}"
             floor: "{{ drain_floor | default(1) }}"
           loop: "{{ lvs_maintain_drained.results | rejectattr('is_backup') | map(attribute='item') | list }}"
           delegate_to: "{{ item }}"
           when: not lvs_maintain_waited.is_known | default(false) or lvs_maintain_drained.results | map(attribute='sessions') | sum > 0
+
+        - name: Stop if another play has taken over
+          lvs.cluster.play_lock:
+            state: resumed
+          loop: "{{ hostvars['localhost'].lvs_maintain_plan.directors }}"
+          delegate_to: "{{ item }}"
 
         - name: Do the work
           ansible.builtin.import_tasks: ../tasks/maintain/work.yml

@@ -34,7 +34,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.module_utils.steps import commit_io
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, steps
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, old_python, signing, steps
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import archive
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import (
     configuration,
@@ -78,6 +78,7 @@ class ActionModule(ScopedAction):
         self._options = {name: value for name, value in args.items() if not name.startswith(("_", "private_"))}
         change = self._options["change"] = dict(args.get("change") or {})
         self._is_checked = bool(change.get("revision"))  # the play has checked this description, and warned
+        change["signature"] = list(signing.sign_play(variables))
         try:
             answer = self._run_state(args.get("state", "present"), variables)
         except TurnError as error:

@@ -15,11 +15,12 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
+from ansible_collections.lvs.cluster.plugins.plugin_utils import ansible_private, signing
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import lock_keeper_io, play_lock
 from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedAction
 
-_SPEC = {"state": {"type": "str", "choices": ["locked", "released"], "required": True}}
+_SPEC = {"state": {"type": "str", "choices": ["locked", "waiting", "resumed", "released"], "required": True}}
 POLL_INTERVAL = 1.0
 
 
@@ -37,6 +38,9 @@ class ActionModule(DelegatedAction):
             return result
         token = hashlib.sha256(f"{markers} {variables['lvs_change']['time']}".encode()).hexdigest()[:16]
         marker = markers / token
+        if args["state"] != "locked":
+            return {**result, **self._pause(marker, token, is_over=args["state"] == "resumed")}
+        signing.sign_play(variables)  # a wrong reason must stop the play before its first change
         marker.mkdir(parents=True, exist_ok=True)
         for other in set(markers.iterdir()) - {marker}:  # of an earlier playbook of this run, which has failed
             shutil.rmtree(other, ignore_errors=True)
@@ -45,11 +49,22 @@ class ActionModule(DelegatedAction):
             return {**result, "failed": True, "msg": play_lock.describe_refusal(self.get_target(variables), holder)}
         return result
 
+    def _pause(self, marker: Path, token: str, *, is_over: bool) -> dict[str, Any]:
+        """Begin or end a wait in which a rollback may take the lock, if this play has locked the director."""
+        if not self._find_receipt(marker).exists():
+            return {}
+        output = self._ask(play_lock.format_resumption(token) if is_over else play_lock.format_pause(token))
+        return {"failed": True, "msg": play_lock.LOSS} if play_lock.LOST in output else {}
+
+    def _find_receipt(self, marker: Path) -> Path:
+        return marker / self.get_target(self._variables).encode().hex()[:255]
+
     def _lock(self, marker: Path, token: str) -> str:
         """Wait for as long as a dead controller's lock can last. Returns the play that still has the lock, or ''."""
-        play, user = os.getppid(), os.environ.get("LOGNAME") or f"user {os.getuid()}"
+        play, user = os.getppid(), signature.find_user()
         own = f"process {play} of {user} on {socket.gethostname()}, since {time.strftime('%H:%M UTC', time.gmtime())}"
-        request = play_lock.format_request(token, " ".join(own.split()))
+        own, is_rollback = " ".join(own.split()), self._variables["lvs_change"].get("kind") == "rollback"
+        request, renewal = (play_lock.format_request(token, own, is_urgent=each) for each in (is_rollback, False))
         output = self._ask(request)
         ends = time.monotonic() + play_lock.LEASE_TIME + POLL_INTERVAL
         if holder := play_lock.find_holder(output):
@@ -58,8 +73,9 @@ class ActionModule(DelegatedAction):
             time.sleep(POLL_INTERVAL)
             output = self._ask(request)
         if play_lock.TAKEN in output:
+            self._find_receipt(marker).touch()
             release = play_lock.format_release(token)
-            lock_keeper_io.start(play, marker, lambda: self._ask_quietly(request), lambda: self._ask_quietly(release))
+            lock_keeper_io.start(play, marker, lambda: self._ask_quietly(renewal), lambda: self._ask_quietly(release))
         return play_lock.find_holder(output)
 
     def _ask(self, command: str) -> str:

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.lvs.cluster.plugins.plugin_utils.delegation import DelegatedModule
+from ansible_collections.lvs.cluster.plugins.plugin_utils.signing import SignedModule
 
 
-class ActionModule(DelegatedModule):
-    """Runs the module, with `delegate_to` on the right host."""
+class ActionModule(SignedModule):
+    """Runs the module in the name of the play's user, with `delegate_to` on the right host."""
+
+    reason_variable = "drain_reason"

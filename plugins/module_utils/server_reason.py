@@ -37,6 +37,7 @@ class ServerReason(enum.Enum):
     FLOWS_MOVED = "flows-moved"
     SESSIONS_MOVED = "sessions-moved"
     CLIENTS_MOVED = "clients-moved"
+    SESSIONS_KEPT = "sessions-kept"
     LOCAL_NODE = "local-node"
 
 
@@ -57,6 +58,7 @@ EXPLANATIONS = {
     ServerReason.FLOWS_MOVED: "removed so that its UDP clients move",
     ServerReason.SESSIONS_MOVED: "removed so that its sticky clients move",
     ServerReason.CLIENTS_MOVED: "removed so that its clients move, because it still gives errors",
+    ServerReason.SESSIONS_KEPT: "it has a weight only so that its sticky clients stay",
     ServerReason.LOCAL_NODE: "this backup serves only what the master sends it",
 }
 """For the reasons that a server's state and weight do not tell already."""

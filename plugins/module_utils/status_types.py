@@ -46,7 +46,21 @@ class ProblemRow(_ProblemRow, total=False):
     """All that it hits, such as services by their `name`, and virtual routers."""
 
 
-class Config(TypedDict):
+class AskedBy(TypedDict):
+    """Who has given a command, and why. `time`: seconds since the epoch."""
+
+    user: str
+    reason: str
+    time: float
+
+
+class Signed(TypedDict, total=False):
+    """The result of a command. `asked_by` is missing if the command has named neither a user nor a reason."""
+
+    asked_by: AskedBy
+
+
+class Config(Signed):
     """The file that is served. `config_id`: the agent's option --config-id, empty without one."""
 
     file: str
@@ -140,7 +154,7 @@ class Group(TypedDict):
     members: list[str]
 
 
-class Request(TypedDict):
+class Request(Signed):
     """An operator's takeover or standby."""
 
     asked: str
@@ -346,7 +360,7 @@ class Service(Pool):
     servers: list[Server]
 
 
-class _Drain(TypedDict):
+class _Drain(Signed):
     server: str
 
 
@@ -362,7 +376,9 @@ class Drain(_Drain, total=False):
     connections: int | None
     clients: int | None
     sessions: int
-    """The sticky clients that still come to it. Only with sticky_drain."""
+    """The sticky clients that still come to it. Only while they may stay."""
+    label: str
+    """The server's name. Only in the response to a request about drains."""
 
 
 class RemovedServer(TypedDict):
@@ -379,7 +395,14 @@ class RemovedServer(TypedDict):
     """Empty while it drains. Else these clients were cut off, by "timeout" or its "failure". A reload forgets that."""
 
 
-class Weight(TypedDict):
+class Election(Signed):
+    """The present primary of a service, if an operator has elected it on this director."""
+
+    service: str
+    server: str
+
+
+class Weight(Signed):
     """A weight that `lvs-agent weight` has set for an address, or for one port of it."""
 
     server: str
@@ -457,6 +480,7 @@ class CheckerHost(_CheckerHost, total=False):
 
     announced: Announced
     certificates: list[CertificateRow]
+    elections: list[Election]
     removed: list[RemovedServer]
     weights: list[Weight]
 

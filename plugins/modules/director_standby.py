@@ -17,6 +17,7 @@ author:
 extends_documentation_fragment:
   - lvs.cluster.attributes
   - lvs.cluster.attributes.linux
+  - lvs.cluster.signature
 attributes:
   diff_mode:
     description: There is nothing to compare.
@@ -118,6 +119,7 @@ import time
 from typing import TYPE_CHECKING, Callable
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.systemd_io import (
     ask_agent,
@@ -247,10 +249,13 @@ def main() -> None:
             "linked": {"type": "list", "elements": "str", "default": []},
             "reclaim": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 300},
+            "user": {"type": "str"},
+            "reason": {"type": "str"},
         },
         supports_check_mode=True,
     )
-    module.run_command_environ_update = C_LOCALE
+    asker = {signature.USER_VARIABLE: module.params["user"], signature.REASON_VARIABLE: module.params["reason"]}
+    module.run_command_environ_update = {**C_LOCALE, **{name: text for name, text in asker.items() if text}}
     if refusal := describe_old_agent():
         module.fail_json(msg=refusal)
     state, status = module.params["state"], read_status()

@@ -10,8 +10,8 @@ short_description: Drain a real server of a director, or return it to service
 version_added: 1.0.0
 description:
   - Sets the weight of the real server to 0 in the director's IPVS table, so that it gets no new connections, and waits
-    until its existing connections have ended. With C(sticky_drain) in C(global_defs), it also
-    waits for its sticky clients.
+    until its existing connections have ended. With the agent, its sticky clients stay meanwhile, and the module waits
+    for them too.
   - Fails if a service would have too few servers left, or if the server is in no service of this director. A server
     that is down because of its health checks is still known from the configuration file.
   - Run it on all directors of the cluster at the same time, like the playbook C(lvs.cluster.drain).
@@ -24,14 +24,15 @@ author:
 extends_documentation_fragment:
   - lvs.cluster.attributes
   - lvs.cluster.attributes.linux
+  - lvs.cluster.signature
 requirements:
   - ipvsadm on the host, if keepalived is the engine; the role P(lvs.cluster.director#role) installs it
 options:
   server:
     description:
-      - The addresses of the real server. One of its addresses is enough. Addresses that this director does not use are
-        ignored if another one matches.
-      - With the agent, you can instead give one server name from its status.
+      - The addresses of one or more real servers. Those that this director does not use are ignored if another one
+        matches.
+      - With the agent, you can also give server names from its status.
     type: list
     elements: str
     required: true
@@ -62,6 +63,20 @@ options:
     type: int
     default: 60
     aliases: [drain_timeout]
+  sticky_timeout:
+    description:
+      - The seconds for which sticky clients stay with the server. By default O(deadline) with V(drained), and 0 with
+        V(maintenance). It needs the agent.
+    type: int
+    version_added: 1.6.0
+  replacement:
+    description:
+      - Drained servers that another task returns to service first. In check mode, those that pass their checks count
+        towards O(floor).
+    type: list
+    elements: str
+    default: []
+    version_added: 1.6.0
   floor:
     description: The number of active servers that each service must keep. Otherwise the module refuses the change.
     type: int
@@ -102,7 +117,7 @@ active:
   type: int
   returned: success
 sessions:
-  description: The number of sticky clients that still come to the server. Only C(sticky_drain) lets them.
+  description: The number of sticky clients that the server has kept until the task ended.
   type: int
   returned: success
 is_backup:
@@ -110,6 +125,12 @@ is_backup:
   type: bool
   returned: the agent drains the server, or returns it to service
   version_added: 1.5.0
+known:
+  description: The addresses and names among the options that stand for a server of this director.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.6.0
 refused:
   description: This director has the server and works, but refuses. No other director should carry out the request.
   type: bool
@@ -122,9 +143,10 @@ real_servers:
   sample: ["192.0.2.11:80", "192.0.2.12:80"]
 """
 
+import contextlib
 import time
-from collections.abc import Container
-from typing import TYPE_CHECKING, Optional
+from collections.abc import Container, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import (
@@ -146,13 +168,22 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host import ipvs_table
 from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import C_LOCALE
-from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey, ServiceKey
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Drain, Status
 
 Texts = tuple[Optional[str], Optional[str]]
 """What a file says and what it is to say; None: it is not there."""
+WEEK = 7 * 86400
+"""Seconds. The agent takes no longer time."""
+
+
+class Named(NamedTuple):
+    """targets: by each text of the options `server` and `replacement`."""
+
+    targets: Mapping[str, plan.Target]
+    replacement: plan.Target
 
 
 def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
@@ -176,7 +207,35 @@ def was_drained(target: plan.Target) -> bool:
     )
 
 
-def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) -> dict[str, object]:
+def check_floor(
+    module: AnsibleModule, rows: list[ipvs_table.Row], target: plan.Target, record: plan.Record, ready: Container[str]
+) -> plan.Plan:
+    """Plan the drain, or fail. ready: as ADDRESS:PORT, the replacements that would get clients when they return."""
+    if module.check_mode:
+        rows = [row._replace(weight=row.weight or 1) if row.destination in ready else row for row in rows]
+    planned = plan.drain(rows, plan.matching_rows(rows, target), record, module.params["floor"])
+    if planned.refused:
+        module.fail_json(msg="\n".join(planned.refused), refused=True)
+    return planned
+
+
+def list_passing(module: AnsibleModule, status: Status | None, replacement: plan.Target) -> set[str]:
+    """The replacements that pass their checks, as ADDRESS:PORT. Warns of the others."""
+    checker = status.get("checker") if status else None
+    passing = set()
+    for service in checker["services"] if checker else ():
+        for server in service["servers"]:
+            key = ServerKey.parse(server["name"])
+            if not replacement.matches(key.endpoint, None):
+                continue
+            if server["alive"]:
+                passing.add(key.endpoint)
+            else:
+                module.warn(f"{key.endpoint} fails its checks, so it will get no clients")
+    return passing
+
+
+def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain], named: Named) -> dict[str, object]:
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; use the option port instead")
@@ -192,13 +251,10 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
         todo = [name for name in served_names if name not in out]
     else:
         todo = [name for name in served_names if any(overlap(name, drained) for drained in out)]
-    rows = table()
-    planned = (
-        plan.drain(rows, plan.matching_rows(rows, target), {}, module.params["floor"]) if draining else plan.Plan()
-    )
-    if planned.refused:
-        module.fail_json(msg="\n".join(planned.refused), refused=True)
-    if module.check_mode or len(served_names) > 1:
+    ready = list_passing(module, status, named.replacement)
+    planned = check_floor(module, table(), target, {}, ready) if draining else plan.Plan()
+    lacks_replacement = module.check_mode and bool(ready)  # the agent would refuse what it accepts after their return
+    if (module.check_mode or len(served_names) > 1) and not lacks_replacement:
         try_commands(module, served_names, draining)
     if not module.check_mode:
         send_to_agent(module, todo, draining)
@@ -209,13 +265,28 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain]) ->
     before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
     weights = {plan.place(row): weight for row, weight in planned.changes}
     diff = {"before": before, "after": after}
-    return {"changed": bool(todo), "weights": weights, "diff": diff, "is_backup": readiness.is_backup(status)}
+    known = [text for text, one in named.targets.items() if not plan.unknown(places, one) or was_drained(one)]
+    result = {"changed": bool(todo), "weights": weights, "diff": diff, "known": known}
+    return {**result, "is_backup": readiness.is_backup(status)}
 
 
 def overlap(one: str, other: str) -> bool:
     """Whether two names, with or without a port, include the same server."""
     (address, port), (other_address, other_port) = parse_server(one), parse_server(other)
     return address == other_address and (port == other_port or None in (port, other_port))
+
+
+def make_signature(module: AnsibleModule) -> dict[str, Any]:
+    """The keys of a request that say who asks, and why."""
+    return {"user": module.params["user"], "reason": module.params["reason"]}
+
+
+def make_drain_words(module: AnsibleModule) -> dict[str, Any]:
+    """The keys of a request for a drain, besides its server."""
+    options, sticky = module.params, module.params["sticky_timeout"]
+    if sticky is None:
+        sticky = options["deadline"] if options["state"] == "drained" else 0
+    return {"floor": options["floor"], "sticky": min(sticky, WEEK) if sticky > 0 else None, **make_signature(module)}
 
 
 def try_commands(module: AnsibleModule, names: list[str], draining: bool) -> None:
@@ -228,13 +299,13 @@ def try_commands(module: AnsibleModule, names: list[str], draining: bool) -> Non
 
 def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> None:
     """Send the command for each address. If the agent refuses one of them, undo the earlier ones."""
-    command, words = ("drain", {"floor": module.params["floor"]}) if draining else ("undrain", {})
+    command, words = ("drain", make_drain_words(module)) if draining else ("undrain", make_signature(module))
     for number, name in enumerate(names):
         answer = ask_agent(command, server=name, **words)
         if answer is None or not answer.get("ok"):
             if draining:
                 for earlier in names[:number]:
-                    ask_agent("undrain", server=earlier)
+                    ask_agent("undrain", server=earlier, **make_signature(module))
             module.fail_json(msg=f"the agent did not {command} it: {(answer or {}).get('error', 'no answer')}")
 
 
@@ -245,13 +316,13 @@ def repeat_commands(module: AnsibleModule, names: list[str], drains: list[Drain]
         if name in requested:
             left = requested[name].get("seconds_left")
             ask_agent(
-                "drain", server=name, floor=module.params["floor"], deadline=None if left is None else max(1.0, left)
+                "drain", server=name, deadline=None if left is None else max(1.0, left), **make_drain_words(module)
             )
         else:
             send_to_agent(module, [name], draining=False)
 
 
-def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
+def by_kernel(module: AnsibleModule, target: plan.Target, named: Named) -> dict[str, object]:
     """Set the weights in the kernel's table. For a lasting change, also write the files that keepalived tracks."""
     record, held, state = records_io.weights(), records_io.read_hold_records(), module.params["state"]
     for damage in records_io.list_damage():
@@ -268,15 +339,14 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
         planned = plan.restore(matching, record, target)
         files = {path: (one.content, one.original) for path, one in held.items() if one.of(target)}
     else:
-        planned = plan.drain(rows, matching, record, module.params["floor"])
+        ready = {row.destination for row in plan.matching_rows(rows, named.replacement) if plan.place(row) in record}
+        planned = check_floor(module, rows, target, record, ready)
         if state == "maintenance" and document:
             numbers = hold.numbers(pool_entries, hold.list_vrrp_files(document), target)
             files = {path: (records_io.text(path), f"{number}\n") for path, number in numbers.items()}
         for line in hold.list_warnings(pool_entries, set(files), matching, target, persistent=state == "maintenance"):
             module.warn(line)
         files = {path: texts for path, texts in files.items() if texts[0] != texts[1]}
-    if planned.refused:
-        module.fail_json(msg="\n".join(planned.refused), refused=True)
     program = module.get_bin_path("ipvsadm", required=bool(planned.changes))  # type: ignore[no-untyped-call]
     if not module.check_mode:
         servers = [entry.place[1] for entry in pool_entries if target.matches(entry.place[1], entry.place[0])]
@@ -287,7 +357,8 @@ def by_kernel(module: AnsibleModule, target: plan.Target) -> dict[str, object]:
     ]
     before, after = ("".join(f"{words[0]} {words[side]}\n" for words in notes) for side in (1, 2))
     weights = {plan.place(row): weight for row, weight in planned.changes}
-    return {"changed": bool(notes), "weights": weights, "diff": {"before": before, "after": after}}
+    known = [text for text, one in named.targets.items() if not plan.unknown(places, one)]
+    return {"changed": bool(notes), "weights": weights, "known": known, "diff": {"before": before, "after": after}}
 
 
 def carry_out(
@@ -310,25 +381,35 @@ def carry_out(
         records_io.hold({path: str(then) for path, (_now, then) in files.items()}, servers)
 
 
-def count_sessions(target: plan.Target) -> int:
-    """The sticky clients that still come to the server. The agent counts them only with sticky_drain."""
-    names = [plan.format_server(server, target.port) for server in target.servers]
-    rows = (ask_agent("drains") or {}).get("drains", ())
-    return sum(row["sessions"] for row in rows if "sessions" in row and row["server"] in names)
+def read_drains(target: plan.Target) -> list[Drain] | None:
+    """The agent's drains of the server. None if no agent answers."""
+    names, answer = [plan.format_server(server, target.port) for server in target.servers], ask_agent("drains")
+    if not answer or not answer.get("ok"):
+        return None
+    return [
+        row
+        for row in answer["drains"]
+        if "maintenance" not in row and any(overlap(row["server"], name) for name in names)
+    ]
 
 
-def wait_for_clients(target: plan.Target, seconds: float) -> tuple[int, int]:
+def wait_for_clients(module: AnsibleModule, target: plan.Target, seconds: float) -> tuple[int, int]:
     """Wait up to `seconds` for the end of all connections and sessions. Returns how many of each are left."""
     ends = time.monotonic() + seconds
     while True:
+        drains = read_drains(target)
+        if seconds and drains == []:
+            module.fail_json(msg=f"somebody has returned {' and '.join(target.servers)} to service during the wait")
         rows = table([target.service] if target.service else [])
         active = sum(row.active for row in plan.matching_rows(rows, target))
-        is_over = time.monotonic() >= ends
-        if not active or is_over:
-            sessions = count_sessions(target)
-            if not sessions or is_over:
-                return active, sessions
-        time.sleep(0.5)
+        sessions = sum(row.get("sessions", 0) for row in drains or ())
+        left = ends - time.monotonic()
+        if not (active or sessions) or left <= 0:
+            return active, sessions
+        time.sleep(min(left, 1.0))
+        if sessions and time.monotonic() >= ends - 1.0:  # their time is over, so the agent would count them no more
+            time.sleep(max(0.0, ends - time.monotonic()))
+            return active, sessions
 
 
 def wait_for_checks(module: AnsibleModule, target: plan.Target) -> None:
@@ -351,6 +432,20 @@ def wait_for_checks(module: AnsibleModule, target: plan.Target) -> None:
         module.warn(f"{' and '.join(target.servers)}: this director runs no check that could show whether it works")
 
 
+def read_servers(options: Mapping[str, Any]) -> tuple[plan.Target, Named]:
+    """The server of the task, and all that the options name. Raises TargetError."""
+    targets, others = target_io.read_targets(options["server"], options["port"]), {}
+    if options["replacement"]:
+        with contextlib.suppress(target_io.TargetError):  # the play refuses those that no director knows
+            others = target_io.read_targets(options["replacement"], options["port"])
+    target = target_io.join_targets(targets)
+    replacement = target_io.join_targets(others) if others else plan.Target(())
+    both = sorted(set(target.servers) & set(replacement.servers))
+    if both and (target.port == replacement.port or None in (target.port, replacement.port)):
+        raise target_io.TargetError(f"{', '.join(both)} cannot replace itself", refused=True)
+    return target, Named({**targets, **others}, replacement)
+
+
 def main() -> None:
     module = AnsibleModule(  # type: ignore[no-untyped-call]
         argument_spec={
@@ -361,6 +456,10 @@ def main() -> None:
             "deadline": {"type": "int", "default": 60, "aliases": ["drain_timeout"]},
             "floor": {"type": "int", "default": 1},
             "path": {"type": "path", "default": CONFIG_FILE},
+            "sticky_timeout": {"type": "int"},
+            "replacement": {"type": "list", "elements": "str", "default": []},
+            "user": {"type": "str"},
+            "reason": {"type": "str"},
         },
         supports_check_mode=True,
     )
@@ -369,7 +468,7 @@ def main() -> None:
         module.fail_json(msg=refusal, refused=True)
     options = module.params
     try:
-        target = target_io.read_target(options["server"], options["port"])
+        target, named = read_servers(options)
     except target_io.TargetError as error:
         module.fail_json(**error.result)
     try:
@@ -382,13 +481,14 @@ def main() -> None:
         module.exit_json(changed=False)
     answer = ask_agent("drains")
     try:
-        result = (
-            by_agent(module, target, answer["drains"]) if answer and answer.get("ok") else by_kernel(module, target)
-        )
+        if answer and answer.get("ok"):
+            result = by_agent(module, target, answer["drains"], named)
+        else:
+            result = by_kernel(module, target, named)
     except OSError as error:
         module.fail_json(msg=str(error))
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
-    active, sessions = wait_for_clients(target, waits)
+    active, sessions = wait_for_clients(module, target, waits)
     if active and waits:
         module.warn(f"{' and '.join(target.servers)}: {active} active connections left after {waits} s")
     if sessions and waits:

@@ -18,11 +18,12 @@ author:
 extends_documentation_fragment:
   - lvs.cluster.attributes
   - lvs.cluster.attributes.linux
+  - lvs.cluster.signature
 options:
   server:
     description:
-      - The addresses of the real server. Addresses that this director does not use are ignored if another one matches.
-      - You can instead give one server name from the agent's status.
+      - The addresses of the real servers. Those that this director does not use are ignored if another one matches.
+      - You can also give server names from the agent's status.
     type: list
     elements: str
     required: true
@@ -59,6 +60,12 @@ weights:
   type: dict
   returned: success
   sample: {"192.0.2.11": 5}
+known:
+  description: The addresses and names among the options that stand for a server of this director.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.6.0
 refused:
   description: This director has the server and works, but refuses. No other director should carry out the request.
   type: bool
@@ -109,7 +116,14 @@ def send_requests(module: AnsibleModule, names: list[str], *, dry_run: bool) -> 
     weight = module.params["weight"] if module.params["state"] == "present" else None
     answers = {}
     for name in names:
-        answer = ask_agent("weight", server=name, weight=weight, dry_run=dry_run)
+        answer = ask_agent(
+            "weight",
+            server=name,
+            weight=weight,
+            dry_run=dry_run,
+            user=module.params["user"],
+            reason=module.params["reason"],
+        )
         if not answer:
             module.fail_json(msg=f"the agent did not change the weight of {name}: no answer")
         elif answer.get("ok"):
@@ -131,6 +145,8 @@ def main() -> None:
             "port": {"type": "int"},
             "weight": {"type": "int"},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "user": {"type": "str"},
+            "reason": {"type": "str"},
         },
         required_if=[("state", "present", ("weight",))],
         supports_check_mode=True,
@@ -138,7 +154,8 @@ def main() -> None:
     if refusal := describe_old_agent():
         module.fail_json(msg=refusal, refused=True)
     try:
-        target = target_io.read_target(module.params["server"], module.params["port"])
+        targets = target_io.read_targets(module.params["server"], module.params["port"])
+        target = target_io.join_targets(targets)
     except target_io.TargetError as error:
         module.fail_json(**error.result)
     present = ask_agent("weights") or {}
@@ -163,7 +180,12 @@ def main() -> None:
     for note in dict.fromkeys(note for answer in answers.values() for note in answer["notes"]):
         module.warn(note)
     texts = ["".join(f"{name} weight {weight}\n" for name, weight in each.items()) for each in (before, after)]
-    module.exit_json(changed=after != before, weights=after, diff={"before": texts[0], "after": texts[1]})
+    known = [
+        text
+        for text, one in targets.items()
+        if any(plan.format_server(each, one.port) in answers for each in one.servers)
+    ]
+    module.exit_json(changed=after != before, weights=after, known=known, diff={"before": texts[0], "after": texts[1]})
 
 
 if __name__ == "__main__":

@@ -161,7 +161,8 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": "too few would be left"}
         if args["state"] == "checked" and self.variables.get("stand_in_fault") == "fails-checks":
             return {"failed": True, "msg": "HTTP_GET fails: {{ 1 + 1 }}"}
-        return {"changed": True, "sessions": 0, "is_backup": not self.host.endswith("1")}
+        known = [one for one in (*args["server"], *args.get("replacement", ())) if one.startswith("192.0.2.")]
+        return {"changed": True, "sessions": 0, "is_backup": not self.host.endswith("1"), "known": known}
 
     def unit_reload(self, args):
         return {"failed": args["units"] == "typo", "msg": "no such unit"}

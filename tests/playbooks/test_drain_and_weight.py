@@ -43,7 +43,7 @@ def play(folder, name, oldest, *directors):
     (folder / "inventory.json").write_text(json.dumps({"directors": {"hosts": hosts}}))
     command = [*build_playbook_command(oldest=oldest), "-i", str(folder / "inventory.json"), f"playbooks/{name}.yml"]
     done = subprocess.run(
-        [*command, "-e", f"{name}_server=192.0.2.11 weight_value=5"], cwd=ROOT, stdin=subprocess.DEVNULL,
+        [*command, "-e", f"{name}_server=192.0.2.11 weight_value=5 {name}_reason={{{{x}}}}"], cwd=ROOT, stdin=subprocess.DEVNULL,
         env=dict(os.environ, ANSIBLE_NOCOLOR="1", ANSIBLE_STRATEGY="free"), capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode != 0

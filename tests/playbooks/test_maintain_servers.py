@@ -78,3 +78,18 @@ def test_the_playbook_drain_reloads_between_the_drain_and_the_wait(tmp_path, old
     assert site.play("drain", "-e", "drain_server=r1 drain_timeout=77", "--limit", "a1") == 0
     assert list_steps(site, "r1") == "drained a1, maintenance a1, reload, drained a1"  # the first is a dry run
     assert ["a1", "real_server_state", "drained:192.0.2.5:77"] in site.calls
+
+
+@pytest.mark.parametrize("oldest", VERSIONS)
+def test_a_switch_returns_the_new_servers_everywhere_before_it_drains(tmp_path, oldest):
+    site = Site(tmp_path, oldest=oldest)
+    assert site.play("drain", "-e", "drain_server=r1,r2 drain_switch_to=r3", "--limit", "a") == 0
+    changes = [words for _host, module, words in site.calls if module == "real_server_state"][2:]
+    assert changes == ["serving:192.0.2.7:"] * 2 + ["drained:192.0.2.5:60"] * 2
+
+
+def test_a_mistyped_member_of_a_list_changes_nothing(tmp_path):
+    site = Site(tmp_path)
+    assert site.play("drain", "-e", "drain_server=real_servers,r9", "--limit", "a1") == 2
+    assert "r9 is a real server of no director" in site.output
+    assert len(site.calls) == 1

@@ -200,3 +200,18 @@ def test_all_directors_end_with_the_latest_commands(start, seed):
         for key in {*before, *after, *sides[0], *sides[-1]}:
             assert after.get(key) in ([side[key] for side in sides if key in side] or [before.get(key)]), key
         before = after
+
+
+def test_every_director_knows_who_has_drained_and_why_also_after_a_restart(start):
+    cluster = start()
+    d1, d2 = cluster.machines.values()
+    assert not d2.request("drain", server=ONE, reason="x" * 201)["ok"]
+    assert d2.request("drain", server=ONE, user="alice", reason="100%s")["ok"]
+    assert d2.request("weight", server=TWO, weight=5, user="bob")["ok"]
+    wait(cluster)
+    assert d1.request("drain", server=ONE, user="carol")["ok"], "a repetition keeps the reason"
+    replace_checker(cluster.nodes["d1"])
+    for director in (d1, d2):
+        checker = director.peek("checker")
+        askers = [row["asked_by"] for row in (*checker["drains"], *checker["weights"])]
+        assert [(each["user"], each["reason"]) for each in askers] == [("alice", "100%s"), ("bob", "")]

@@ -26,6 +26,7 @@ from ..checks import certificates_io
 from ..checks.runner_io import Runner
 from ..control import events
 from ..ipc import messages
+from ..ipvs.sysctls_io import TemplateExpiry
 from ..plan import checks as plan_checks
 from ..plan import process as plan_process
 from ..plan import requested, runnable
@@ -45,11 +46,14 @@ from .pools import Pools
 from .removed_servers import RemovedServers
 from .repairs import Repairs
 from .route_watch_io import RouteWatch
+from .sticky_drains import StickyDrains
 from .table_writer import TableWriter, list_keys
 from .verdicts import Verdicts
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
+    from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost
 
     from ..checks import scheduler
@@ -134,6 +138,8 @@ class Checker:
         """Only with announce_table."""
         self.weights: requested.Overrides = {}
         """The ledger's run-time weights."""
+        self.weight_signatures: Mapping[Target, Signature] = {}
+        self.sticky = StickyDrains(self)
         self.pings_file: StateFile[set[str]] | None = None
         self.state_folder = ""
         self.process = plan_process.Process()
@@ -159,6 +165,7 @@ class Checker:
         self.state_folder = folder
         self.dns.file = dns_journal.open_file(folder)
         self.methods.open(folder)
+        self.sticky.expiry = TemplateExpiry(folder, self.document.net_namespace_ipvs)
         self.pings_file = pings_io.open_file(folder, self.runner.context)
 
     def start(self, inheritance: Inheritance) -> None:
@@ -187,6 +194,7 @@ class Checker:
         self.settings.prepare_local_node()
         checked = {} if inheritance.is_prepared or current is None else current
         self.pools.start(checked, self.drains, lambda: self.writer.write_first(current))
+        self.sticky.review()
         self.writer.resume_slow_starts()
         if inheritance.primaries:
             self._publish_primaries()
@@ -225,6 +233,8 @@ class Checker:
         if self.announcements is not None:
             self.announcements.withdraw_and_wait(self.count_packets)
         self.pools.stop()
+        self.loop.cancel(self.sticky)
+        self.sticky.expiry.restore()
         self.dns.close()
         current = self.table.dump()
         if current is not None and self.table.ipvs is not None:
@@ -301,6 +311,7 @@ class Checker:
         self.verdicts.apply_all()
 
     def _on_drains_changed(self, is_restored: IsRestored) -> None:
+        self.sticky.review()
         self._follow_requests()
         self.pools.begin_slow_starts(is_restored)
         self.writer.update_weights()
@@ -455,7 +466,9 @@ class Checker:
             "kernel": self.table.access_error or "ok",
         }
         if self.weights:
-            rest["weights"] = checker_status.list_weights(self.weights)
+            rest["weights"] = checker_status.list_weights(self.weights, self.weight_signatures)
+        if chosen := self.checks.primaries.list_chosen():
+            rest["elections"] = chosen
         if seen := certificates_io.list_rows(self.runner.context.certificates):
             rest["certificates"] = seen
         if removed := list(self.removed.status()):

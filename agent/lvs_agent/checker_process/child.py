@@ -169,7 +169,9 @@ def run(
             *checker.dns.list_problems(),
             *list_missing_rules(checker.document),
             *list_lost_settings(checker.document, services=checker.plan.services.values()),
-            *list_stuck_clients(checker.document, checker.plan.services, checker.states),
+            *list_stuck_clients(
+                checker.document, {} if checker.sticky.expiry.is_suspended else checker.plan.services, checker.states
+            ),
             *checker.pools.notices.notifier.list_problems(),
             *checker.repairs.list_problems(loop.now()),
             *checker.checks.primaries.list_problems(),

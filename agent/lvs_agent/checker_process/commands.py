@@ -7,14 +7,22 @@ A backup may see other servers work than the master does. So linked directors th
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import last_server, ledger
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.commands import apply_changes, plan_changes
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import ALL_PORTS, DRAIN, WEIGHT, Key, Period
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import (
+    ALL_PORTS,
+    DRAIN,
+    WEIGHT,
+    Details,
+    Key,
+    Period,
+)
 
 from ..ipc import messages
 from ..plan.checks import destination_in
@@ -22,14 +30,22 @@ from .ledger_keeper import LedgerKeeper, select_weights
 from .status import list_weights
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
+
     from ..plan.checks import Service
     from .checker import Checker
 
 Response = dict[str, object]
 PEERS_TIMEOUT = 2.0
 """Seconds after which a drain goes on without the peers process."""
+_USE_WRR = "lvs_sched wrr gives each server its share of the new connections"
 _WEIGHT_NOTES = {
-    **dict.fromkeys(("rr", "lc", "dh"), "ignores weights: every server gets the same share"),
+    **dict.fromkeys(("rr", "lc", "dh"), f"ignores weights: every server gets the same share; {_USE_WRR}"),
+    **dict.fromkeys(
+        ("wlc", "sed", "nq", "twos", "lblc", "lblcr"),
+        f"goes by open connections, so beside keep-alive clients a small weight may get no request; {_USE_WRR}",
+    ),
+    **dict.fromkeys(("fo", "ovf"), f"prefers the server with the highest weight; {_USE_WRR}"),
     **dict.fromkeys(("sh", "mh"), "moves clients to other servers at each change of a weight"),
 }
 
@@ -39,6 +55,8 @@ class _Drain(NamedTuple):
     seconds: float | None
     floor: int
     is_dry_run: bool
+    sticky_seconds: float
+    signature: Signature
 
 
 class Commands:
@@ -52,7 +70,7 @@ class Commands:
     def handle_request(self, request: messages.Request) -> None:
         """Respond to a request, now or after the other directors have judged it."""
         if request.kind == "drain":
-            self._handle_drain(request.number, request.words)
+            self._handle_drain(request)
             return
         handlers = {
             "weight": self._handle_weight,
@@ -60,7 +78,7 @@ class Commands:
             "ledger": self._handle_ledger,
             "announce": self._handle_announce,
         }
-        self._send(messages.Answer(request.number, handlers[request.kind](request.words)))
+        self._send(messages.Answer(request.number, handlers[request.kind](request)))
 
     # drains
 
@@ -76,14 +94,14 @@ class Commands:
         refusal = self._find_refusal(message.key, message.floor) if self._checker.is_serving() else ""
         self._send(messages.DrainOpinion(message.peer, message.number, refusal))
 
-    def _handle_drain(self, number: int, words: tuple[Any, ...]) -> None:
-        command, address, port, *options = words
+    def _handle_drain(self, request: messages.Request) -> None:
+        number, (command, address, port, seconds, floor, is_dry_run, sticky_seconds) = request.number, request.words
         key = Key(DRAIN, address, port or ALL_PORTS)
-        drain = _Drain(key, *options)
+        drain = _Drain(key, seconds, floor, is_dry_run, sticky_seconds, request.signature)
         if command == "drains":
             self._respond(number, {"ok": True})
         elif command == "undrain":
-            self._respond(number, self._undrain(key, is_dry_run=drain.is_dry_run))
+            self._respond(number, self._undrain(key, request.signature, is_dry_run=is_dry_run))
         elif not self._list_ports(key):
             self._respond(number, _refuse_unknown(key))
         elif refusal := self._find_refusal(key, drain.floor):
@@ -108,12 +126,16 @@ class Commands:
             changes = plan_changes(state.ledger.settings, key, period, self._list_ports(key.whole))
         except ValueError as error:
             return _refuse(str(error))
+        earlier, signature = self._checker.drains.details.get(key, Details()).signature, drain.signature
+        if earlier.reason and not signature.reason:  # a drain is often repeated only to wait for it
+            signature = earlier
+        details = Details(signature, now + drain.sticky_seconds if drain.sticky_seconds else 0.0)
         # A dead server of a dead service has to stay out when it returns, if all who serve have agreed.
         is_agreed = not unheard and (self._is_linked() or self._checker.is_serving())
         if not drain.floor or (leaves_none and is_agreed and self._is_linked()):
-            wanted = state.record_commands(changes, key)
+            wanted = state.record_commands(changes, key, details=details)
         else:
-            wanted = state.record_commands(changes)
+            wanted = state.record_commands(changes, details=details)
         if is_agreed and leaves_none:
             wanted = wanted._replace(unconfirmed=frozenset(k for k in wanted.unconfirmed if key not in (k, k.whole)))
         if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
@@ -127,7 +149,7 @@ class Commands:
             ]
         return response
 
-    def _undrain(self, key: Key, *, is_dry_run: bool) -> Response:
+    def _undrain(self, key: Key, signature: Signature, *, is_dry_run: bool) -> Response:
         state, drains, ports = self._keeper.state, self._checker.drains, self._list_ports(key)
         settings = state.ledger.settings
         if any(drains.is_in_maintenance(key.address, port) for port in ports):
@@ -140,7 +162,7 @@ class Commands:
             is_mistyped = any(each.address == key.address for each in drains.drains)
             return _refuse_unknown(key) if is_mistyped else {"ok": True, "changed": False}
         is_changed = apply_changes(settings, changes) != settings
-        failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes))
+        failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes, details=Details(signature)))
         return _refuse(failure) if failure and is_changed else {"ok": True, "changed": is_changed}
 
     def _respond(self, number: int, response: Response) -> None:
@@ -153,7 +175,21 @@ class Commands:
             peers = {str(ip_address(peer.address)) for peer in settings.peers}
             keeps_sessions = bool(settings.sticky_drain)
             rows = drains.status(table.ipvs.connections(), table.ipvs.stats, peers, keeps_sessions=keeps_sessions)
+        labels = self._list_labels() if rows else {}
+        for row in rows:
+            if label := labels.get(row["server"]):
+                row["label"] = label
         self._send(messages.Answer(number, {**response, "drains": rows}))
+
+    def _list_labels(self) -> dict[str, str]:
+        """Return the names of the drained servers, by ADDRESS or ADDRESS:PORT."""
+        drains, names = self._checker.drains.drains, defaultdict(set)
+        for service in self._checker.plan.services.values():
+            for name, block in service.real_servers.items():
+                key = Key(DRAIN, *service.destinations[name].key)
+                for drained in (each for each in (key, key.whole) if block.snmp_name and each in drains):
+                    names[drained.server].add(block.snmp_name or "")
+        return {server: ", ".join(sorted(labels)) for server, labels in names.items()}
 
     def _find_refusal(self, key: Key, floor: int) -> str:
         return last_server.find_refusal(*self._keeper.read_pools({key.address}), key, floor)
@@ -184,11 +220,11 @@ class Commands:
 
     # weights, primaries, the ledger and announcements
 
-    def _handle_weight(self, words: tuple[Any, ...]) -> Response:
+    def _handle_weight(self, request: messages.Request) -> Response:
         """Set, reset or list weights. That of a server which has left the file can still be reset."""
-        command, target, weight, is_dry_run = words
+        command, target, weight, is_dry_run = request.words
         if command == "weights":
-            return {"ok": True, "weights": list_weights(self._checker.weights)}
+            return {"ok": True, "weights": list_weights(self._checker.weights, self._checker.weight_signatures)}
         key, state = Key(WEIGHT, target[0], target[1] or ALL_PORTS), self._keeper.state
         try:
             changes = plan_changes(state.ledger.settings, key, weight, self._list_ports(key.whole))
@@ -199,18 +235,24 @@ class Commands:
             return _refuse_unknown(key)
         wanted = select_weights(apply_changes(state.ledger.settings, changes))
         is_changed = wanted != self._checker.weights
-        failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes))
+        failure = (
+            ""
+            if is_dry_run
+            else self._keeper.commit(state.record_commands(changes, details=Details(request.signature)))
+        )
         if failure and is_changed:
             return _refuse(failure)
         notes = []
         for name, scheduler in schedulers.items():
-            if is_changed and scheduler in _WEIGHT_NOTES:
+            is_worth_noting = weight is not None or scheduler in ("sh", "mh")
+            if is_changed and is_worth_noting and scheduler in _WEIGHT_NOTES:
                 notes.append(f"{name}: the scheduler {scheduler} {_WEIGHT_NOTES[scheduler]}")
-        return {"ok": True, "changed": is_changed, "weights": list_weights(wanted), "notes": notes}
+        rows = list_weights(wanted, self._checker.weight_signatures)
+        return {"ok": True, "changed": is_changed, "weights": rows, "notes": notes}
 
-    def _handle_elect(self, words: tuple[Any, ...]) -> Response:
+    def _handle_elect(self, request: messages.Request) -> Response:
         """Make a server the primary of all its services with one_primary, or of none."""
-        address, port, is_dry_run = words
+        address, port, is_dry_run = request.words
         key, primaries = Key(WEIGHT, address, port or ALL_PORTS), self._checker.checks.primaries
         chosen = {
             service.name: name
@@ -226,12 +268,12 @@ class Commands:
             if refusal := primaries.refuse_choice(service, name):
                 return _refuse(f"{service}: {key.server} {refusal}")
         if not is_dry_run:
-            primaries.choose(chosen)
+            primaries.choose(chosen, request.signature)
         return {"ok": True, "services": list(chosen)}
 
-    def _handle_ledger(self, words: tuple[Any, ...]) -> Response:
+    def _handle_ledger(self, request: messages.Request) -> Response:
         """Return the ledger to a play, or take a part of the one that it has merged."""
-        own, document = self._keeper.state.ledger, words[1]
+        own, document = self._keeper.state.ledger, request.words[1]
         if document is None:
             return {"ok": True, "ledger": ledger.dump(own)}
         try:
@@ -241,12 +283,12 @@ class Commands:
         self._keeper.adopt(ledger.join([own, merged]), "a play")
         return _refuse(self._keeper.store_error) if self._keeper.store_error else {"ok": True}
 
-    def _handle_announce(self, words: tuple[Any, ...]) -> Response:
+    def _handle_announce(self, request: messages.Request) -> Response:
         """Withdraw this director, announce it again, or list what is announced."""
         announcements = self._checker.announcements
         if announcements is None:
             return _refuse("nothing is announced here: the file has no announce_table")
-        response = announcements.handle_request(words[0])
+        response = announcements.handle_request(request.words[0])
         packets = self._checker.count_packets()
         return {**response, "announced": announcements.status(), "packets": packets.own, "all_packets": packets.total}
 

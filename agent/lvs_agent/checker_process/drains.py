@@ -16,7 +16,7 @@ from collections.abc import Container, Iterable, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import is_covered
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, NO_DETAILS, Details, Key, Period
 
 from ..ipvs.connections import MAX_QUICK_LINES
 from ..plan.checks import destination_in
@@ -49,6 +49,7 @@ class Drains:
     def __init__(self, loop: Loop, clock: Callable[[], float], changed: Callable[[IsRestored], None]) -> None:
         self.loop, self.clock, self._changed = loop, clock, changed
         self.drains: Mapping[Key, Period] = {}
+        self.details: Mapping[Key, Details] = {}
         self.spared: frozenset[Key] = frozenset()
         """The servers that their drains leave in service, because they are the last."""
         self._cuts: Mapping[Key, float] = {}
@@ -150,6 +151,11 @@ class Drains:
                 return DrainState.CUT_OFF if deadline <= self.loop.now() else DrainState.DRAINING
         return DrainState.DRAINING if self.is_in_maintenance(address, port) else DrainState.NONE
 
+    def list_sticky(self) -> list[Key]:
+        """Return the drains whose servers still keep their sticky clients."""
+        now = self.clock()
+        return [key for key, details in self.details.items() if now < details.sticky_until]
+
     def find_drained(self, service: Service) -> dict[str, DrainState]:
         """Return the servers that are drained on every port of a virtual server. One is cut off if it is on all."""
         first, *others = [self.find_states(service, place.key) for place in service.services] or [{}]
@@ -173,7 +179,7 @@ class Drains:
 
         With more than QUICK connections the kernel's counters (`stats`) are used, and the clients are not counted.
         peers: the other directors. What their probes have left would hold up a drain for minutes.
-        keeps_sessions: sticky clients stay with a drained server, so they are counted too.
+        keeps_sessions: sticky clients stay with every drained server. They are counted wherever they stay.
         """
         servers = [one for service in stats() for one in service.destinations] if self.drains else []
         over_limit = sum(one.active + one.inactive + one.persistent for one in servers) > MAX_QUICK_LINES
@@ -198,6 +204,7 @@ class Drains:
             return sum(each.covers(one.destination, one.destination_port or each.port) for one in valid)
 
         requested: list[Drain] = []
+        sticky = self.list_sticky() if entries or servers else ()
         for key, period in self.drains.items():
             count, clients = count_remaining(key)
             left = round(max(0.0, self._cuts[key] - self.loop.now()), 3)
@@ -209,10 +216,10 @@ class Drains:
                 "connections": count,
                 "clients": clients,
             }
-            if keeps_sessions:
+            if keeps_sessions or (key in sticky and count_sessions(key)):
                 row["sessions"] = count_sessions(key)
             if any(key.covers(each.address, each.port) for each in self.spared):
                 row["deferred"] = True
-            requested.append(row)
+            requested.append(self.details.get(key, NO_DETAILS).signature.add_to(row))
         by_file: list[Drain] = [{"server": name, "maintenance": self.folder or ""} for name in sorted(self.files)]
         return requested + by_file

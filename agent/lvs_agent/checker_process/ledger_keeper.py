@@ -14,7 +14,14 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import last_server, ledger
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server import Candidate, Pool
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Ledger, Period, Setting
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import (
+    DRAIN,
+    Key,
+    Ledger,
+    Period,
+    Record,
+    Setting,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger_io import Store, Stored
 
 from ..control import events
@@ -59,6 +66,7 @@ class LedgerKeeper:
         for key, setting in settings.items():
             text = "is drained" if key.kind == DRAIN else f"has weight {setting}"
             log.info("%s %s, as the journal says", key.server, text)
+        self._pass_on_details()
         self._checker.drains.load(_select_drains(settings), self.state.spared)
         self._checker.weights = select_weights(settings)
 
@@ -190,13 +198,22 @@ class LedgerKeeper:
         old, new = before.settings, self.state.ledger.settings
         for key in sorted({*old, *new}):
             if old.get(key) != new.get(key):
-                _log_change(key, new.get(key))
+                _log_change(key, self.state.ledger.records.get(key, Record(0, None)))
         for key in sorted(self.state.spared - self._checker.drains.spared):
             log.warning("the drain of %s is deferred: it is the last working server", key.server)
+        self._pass_on_details()
         self._checker.drains.follow(_select_drains(new), self.state.spared)
         self._checker.follow_weights(select_weights(new))
         if self.state.ledger != before:
+            self._checker.sticky.review()  # the details may be all that has changed
             self._send(messages.OwnLedger(self.state.ledger))
+
+    def _pass_on_details(self) -> None:
+        details = {key: one.details for key, one in self.state.ledger.records.items() if one.setting is not None}
+        self._checker.drains.details = {key: each for key, each in details.items() if key.kind == DRAIN}
+        self._checker.weight_signatures = {
+            (key.address, key.port or None): each.signature for key, each in details.items() if key.kind != DRAIN
+        }
 
 
 def select_weights(settings: Mapping[Key, Setting]) -> Overrides:
@@ -208,8 +225,13 @@ def _select_drains(settings: Mapping[Key, Setting]) -> dict[Key, Period]:
     return {key: setting for key, setting in settings.items() if isinstance(setting, Period)}
 
 
-def _log_change(key: Key, setting: Setting | None) -> None:
+def _log_change(key: Key, record: Record) -> None:
+    setting, signature = record.setting, record.details.signature
     if key.kind == DRAIN:
-        log.info(events.DRAIN, key.server, "serves again" if setting is None else "drained")
+        log.info(events.DRAIN.add_signature(signature), key.server, "serves again" if setting is None else "drained")
     else:
-        log.info(events.WEIGHT_REQUEST, key.server, "the file's weight" if setting is None else f"weight {setting}")
+        log.info(
+            events.WEIGHT_REQUEST.add_signature(signature),
+            key.server,
+            "the file's weight" if setting is None else f"weight {setting}",
+        )

@@ -10,8 +10,10 @@ from collections.abc import Callable, Collection, Container, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
 
 from .. import primary_advice
+from ..control import events
 from ..failure_kind import FailureKind
 from ..plan.track_checks import read_standby_signs
 from ..pool.primary import FIRST_RESULT_TIME, Election, Opinion, Sighting, choose_opinion, elect, list_awaited
@@ -21,6 +23,8 @@ from ..service_key import ServerKey
 from ..succession import LAG_TIME, Record, Standing
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+
     from ..checks.context_io import Context
     from ..checks.task import Task
     from ..loop import Loop
@@ -57,6 +61,8 @@ class Primaries:
         self._told: dict[str, tuple[Mapping[str, Opinion], float]] = {}
         """By linked director: its opinions by service, and when they arrived."""
         self._review_at = math.inf
+        self._chosen: dict[str, Signature] = {}
+        """By service, for as long as it has the primary that an operator has elected."""
 
     def inherit_records(self, records: Mapping[str, Record]) -> None:
         """Continue from the `list_records` of an earlier process, also of one before a power cut."""
@@ -136,12 +142,21 @@ class Primaries:
             return f"{standing.value}; {primary_advice.REPLICA_REMEDY}"
         return "does not pass its checks; promote it, or repair it" if standing is None else ""
 
-    def choose(self, servers: Mapping[str, str]) -> None:
+    def choose(self, servers: Mapping[str, str], signature: Signature = UNSIGNED) -> None:
         """Take an operator's primary for each of these services."""
         for name, server in servers.items():
-            log.warning("%s: an operator has elected %s", name, server)
+            log.warning(events.ELECTED.add_signature(signature), server, name)
             self.elect(self._services()[name], server)
+            self._chosen[name] = signature
         self.on_changed(list(servers))
+
+    def list_chosen(self) -> list[status_types.Election]:
+        """Return the primaries that an operator has elected."""
+        return [
+            signature.add_to({"service": name, "server": self.elections[name].primary})
+            for name, signature in self._chosen.items()
+            if name in self.elections
+        ]
 
     def elect(self, service: Service, chosen: str = "") -> str:
         """Hold the election of one service, and return its primary or "". chosen: by an operator."""
@@ -161,6 +176,7 @@ class Primaries:
             if not standing.may_serve and standing is not before.standings.get(name) and sightings[name].is_steady:
                 log.info("%s: %s accepts writes, but %s", service.name, name, standing.value)
         if after.primary != before.primary:
+            self._chosen.pop(service.name, None)
             source = ", as on a linked director" if told and after.primary == told.record.primary else ""
             log.info("%s: the primary is %s%s", service.name, after.primary or "not known", source)
         if after.record.missing and after.record.term != before.record.term:

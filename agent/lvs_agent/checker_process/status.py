@@ -12,7 +12,8 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable, Protocol
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
-from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import format_target
+from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target, format_target
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
 
 from ..checks.protocols.bfd import BfdCheck
 from ..checks.protocols.misc import MiscCheck
@@ -94,9 +95,12 @@ def report(
     return f'{{"services":[{services}],{_json(rest)[1:]}'
 
 
-def list_weights(weights: Overrides) -> list[Weight]:
+def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> list[Weight]:
     """Return the rows of the run-time weights."""
-    return [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
+    return [
+        signatures.get(target, UNSIGNED).add_to({"server": format_target(target), "weight": weight})
+        for target, weight in weights.items()
+    ]
 
 
 def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:

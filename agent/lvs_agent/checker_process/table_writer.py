@@ -8,7 +8,7 @@ virtual_server names are not changed.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import (
@@ -66,6 +66,8 @@ class TableWriter:
         """By kernel service: the servers that clients cannot connect to (path_watch.py)."""
         self.errors: dict[str, Errors] = {}
         """By virtual server (error_watch.py)."""
+        self.sticky: Collection[Hashable] = ()
+        """As (virtual server, name), the drained servers that need a weight for their clients (sticky_drains.py)."""
         self._foreign: set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
 
@@ -179,6 +181,9 @@ class TableWriter:
             left_dns=idle,
             removed=removed,
             keeps_sessions=is_sticky_drain and any(place.timeout for place in service.services),
+            sticky=[name for name in service.real_servers if (service.name, name) in self.sticky]
+            if self.sticky
+            else (),
             stalled=stalled,
             giving_errors=self.errors.get(service.name, Errors()).overdue,
             has_errors=not hashes_idle_servers(service.block),  # only for a hash do late servers count as stalled

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from .operate import DONE, SERVER_HELP, request_parser, require_success, send_server_request
+from .operate import DONE, SERVER_HELP, add_reason, request_parser, require_success, send_server_request, sign_request
 
 
 def main(arguments: list[str]) -> int:
@@ -15,8 +15,9 @@ def main(arguments: list[str]) -> int:
         " to them. It promotes no database. Run it on the master, or without a peer link on each director.",
     )
     p.add_argument("server", metavar="SERVER", help=SERVER_HELP)
+    add_reason(p)
     options = p.parse_intermixed_args(arguments)
-    answer, _targets = send_server_request({"command": "elect"}, options.server, options.socket)
+    answer, _targets = send_server_request(sign_request({"command": "elect"}, options), options.server, options.socket)
     services = ", ".join(require_success(answer)["services"])
     print(f"{options.server} is the primary of {services}")
     return DONE

@@ -11,7 +11,18 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
 
 from ..control.client import DEFAULT_SECONDS
-from .operate import DONE, LEFT, REFUSED, UNREADABLE, request_parser, require_answer, send_request, wait_for_status
+from .operate import (
+    DONE,
+    LEFT,
+    REFUSED,
+    UNREADABLE,
+    add_reason,
+    request_parser,
+    require_answer,
+    send_request,
+    sign_request,
+    wait_for_status,
+)
 from .parser import parse_duration
 
 if TYPE_CHECKING:
@@ -45,6 +56,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
         help=f"how long the request lasts: seconds, or {examples} (default: %(default)g)",
     )
     p.add_argument("--end", action="store_true", help="cancel the request now")
+    add_reason(p)
     if kind == "standby":
         p.add_argument(
             "--wait",
@@ -63,7 +75,7 @@ def mastership(kind: str, arguments: list[str]) -> int:
     options = p.parse_args(arguments)
     if kind == "standby" and options.now and options.end:
         p.error("--now cannot be combined with --end")
-    request = {"command": kind, "names": options.name, "seconds": options.seconds}
+    request = sign_request({"command": kind, "names": options.name, "seconds": options.seconds}, options)
     if options.end:
         request.update(command="end", seconds=DEFAULT_SECONDS if options.seconds is None else options.seconds)
     answer = require_answer(send_request(request, options.socket, SWITCH_TIMEOUT))

@@ -8,17 +8,20 @@ import argparse
 import contextlib
 import gc
 import json
+import os
 import socket
 import sys
 import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
+
 from ..control import agents, unix
 from ..network import parse_server
 from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
-from ..text import format_count, printable_within
+from ..text import format_count, printable, printable_within
 from .commands import CommandError
 from .output import has_colour
 from .parser import add_format, parse_duration, parser
@@ -45,6 +48,17 @@ def request_parser(name: str, text: str) -> argparse.ArgumentParser:
     return p
 
 
+def add_reason(p: argparse.ArgumentParser) -> None:
+    """Add --reason to the parser of a command that the agent records."""
+    text = f"why, in at most {signature.MAX_REASON} characters; the status and the log show it with your name"
+    p.add_argument("--reason", metavar="TEXT", default=os.environ.get(signature.REASON_VARIABLE), help=text)
+
+
+def sign_request(request: Mapping[str, object], options: argparse.Namespace) -> dict[str, object]:
+    """Return the request with its user and reason."""
+    return {**request, "user": signature.find_user()[: signature.MAX_USER], "reason": options.reason}
+
+
 def _choose_socket(options: argparse.Namespace) -> None:
     """Set `socket` to that of the agent for which the command is meant."""
     if options.agent is not None:
@@ -68,7 +82,9 @@ def find_running_file(path: str = "") -> tuple[str, str | None]:
 
 def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
     """Send a request and return the answer, printing its error. Without an answer print why and return None."""
-    answer = _try_request(unix.ask, request, path, timeout)
+    answer: dict[str, Any] | None = signature.send_to_any_version(
+        lambda each: _try_request(unix.ask, each, path, timeout), request
+    )
     if answer is not None and not answer.get("ok") and "error" in answer:
         print(f"lvs-agent: {answer['error']}", file=sys.stderr)
     return answer
@@ -300,6 +316,7 @@ def drain(kind: str, arguments: list[str]) -> int:
     }[kind]
     p = request_parser(kind, f"{text} Directors with a peer link share it; without one, use lvs.cluster.drain.")
     p.add_argument("server", nargs="?" if kind == "drain" else None, help=SERVER_HELP)
+    add_reason(p)
     if kind == "drain":
         p.epilog = "exit status: 0 done, 1 connections remain after --wait, 2 refused, 3 the agent does not respond"
         p.add_argument(
@@ -325,12 +342,18 @@ def drain(kind: str, arguments: list[str]) -> int:
             help="wait this long at most until the kernel has forgotten its connections, which takes two minutes"
             " after the last has closed; cuts nothing (default: 0)",
         )
+        p.add_argument(
+            "--move-sticky",
+            action="store_true",
+            help="move its sticky clients with their next connection (default: they stay until the end of --wait, or"
+            " else until they leave, for at most a week)",
+        )
     options = p.parse_args(arguments)
     if options.server is None:
         answer, targets = send_request({"command": "drains"}, options.socket), None
     else:
-        limits = {"deadline": options.deadline, "floor": options.floor} if kind == "drain" else {}
-        answer, targets = send_server_request({"command": kind, **limits}, options.server, options.socket)
+        request = sign_request({"command": kind, **(_read_limits(options) if kind == "drain" else {})}, options)
+        answer, targets = send_server_request(request, options.server, options.socket)
     answer = require_success(answer)
     ends = time.monotonic() + getattr(options, "wait", 0.0)
     while time.monotonic() < ends and _count_remaining(answer, targets):
@@ -341,10 +364,22 @@ def drain(kind: str, arguments: list[str]) -> int:
             raise
         answer = require_answer(send_request({"command": "drains"}, options.socket))
     for row in answer["drains"]:
-        print(_row(row))
+        print(printable(f"{_row(row)}  {_describe_asker(row)}".rstrip()))
     if targets and report_lost_master(options.socket, targets):
         return LEFT
     return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, targets) else DONE
+
+
+def _read_limits(options: argparse.Namespace) -> dict[str, object]:
+    from ..control.client import MAX_SECONDS  # noqa: PLC0415 - status does not need it
+
+    sticky = None if options.move_sticky else min(max(options.wait or MAX_SECONDS, 1.0), MAX_SECONDS)
+    return {"deadline": options.deadline, "floor": options.floor, "sticky": sticky}
+
+
+def _describe_asker(row: Drain) -> str:
+    asker, name = signature.describe(row), row.get("label", "")
+    return f"{name} drained {asker}".lstrip() if asker else name
 
 
 def announcement(kind: str, arguments: list[str]) -> int:

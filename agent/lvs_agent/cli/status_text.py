@@ -13,6 +13,7 @@ import textwrap
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Union
 
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
 from ansible_collections.lvs.cluster.plugins.module_utils.check_name import name_check
 from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
 from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons
@@ -110,11 +111,15 @@ def render(status: Status, *, colour: bool, verbose: bool = False) -> str:
     if checker:
         for service in checker["services"]:
             _add_service(screen, service, checker["kernel"], verbose=verbose)
-        screen.add_section("Drained", [_drain(row) for row in checker.get("drains") or ()])
+        screen.add_section("Drained", [[*_drain(row), signature.describe(row)] for row in checker.get("drains") or ()])
         removed = [_removed(row) for row in checker.get("removed", ()) if not row["cut_by"]]
         screen.add_section("Removed, and still finishing", removed)
-        weights = [[row["server"], f"weight {row['weight']}"] for row in checker.get("weights", ())]
+        weights = [
+            [row["server"], f"weight {row['weight']}", signature.describe(row)] for row in checker.get("weights", ())
+        ]
         screen.add_section("Weights set at run time", weights)
+        elections = [[row["service"], row["server"], signature.describe(row)] for row in checker.get("elections", ())]
+        screen.add_section("Primaries that an operator has elected", elections)
         if "announced" in checker:
             _add_announcements(screen, checker["announced"])
     if verbose:
@@ -275,7 +280,7 @@ def _list_internals(status: Status) -> Iterator[Row]:
     yield ["pid", str(status["pid"])]
     yield ["file", f"{config['file']}  {config['sha256'][:12]}"]
     if config.get("revision"):
-        yield ["revision", config["revision"]]
+        yield ["revision", f"{config['revision']}  {signature.describe(config)}".rstrip()]
     if checker and checker.get("counters"):
         counters = checker["counters"]
         repairs = f"{counters['repaired']} repaired after changes by others, {counters['refused']} refused"

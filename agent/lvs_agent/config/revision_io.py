@@ -4,6 +4,11 @@
 
 from __future__ import annotations
 
+import json
+
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import REVISION_SIGNATURE_FILE
+
 from ..paths import REVISION_FILE
 
 PATH = REVISION_FILE
@@ -17,3 +22,14 @@ def read_revision(sha256: str, path: str = PATH) -> str:
     except (OSError, ValueError):
         return ""
     return revision if digest == sha256 and revision.isalnum() else ""
+
+
+def read_signature(revision: str, path: str = REVISION_SIGNATURE_FILE) -> signature.Signature:
+    """Return who has installed this revision. That is known once it is confirmed."""
+    if not revision:
+        return signature.UNSIGNED
+    try:
+        with open(path, encoding="ascii") as file:
+            return signature.load(json.load(file)[revision])
+    except (OSError, ValueError, LookupError, TypeError):
+        return signature.UNSIGNED

@@ -11,8 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
 
 from ..text import printable
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 
 @dataclass(frozen=True)
@@ -24,7 +28,7 @@ class Event:
     line: str = field(compare=False)
     fields: tuple[str, ...]
     names: tuple[tuple[str, str], ...] = field(default=(), compare=False)
-    """Further journal fields, from `add_names`."""
+    """Further journal fields, from `add_names` and `add_signature`."""
 
     def __str__(self) -> str:
         """The format string, which `logging` gets from str()."""
@@ -43,7 +47,14 @@ class Event:
         if not names:
             return self
         prefix = "/".join(name for _key, name in names).replace("%", "%%")
-        return replace(self, line=f"{prefix}: {self.line}", names=names)
+        return replace(self, line=f"{prefix}: {self.line}", names=(*self.names, *names))
+
+    def add_signature(self, signature: Signature) -> Event:
+        """Return an equal event that also says who has asked for it, and why."""
+        user, reason, _time = signature
+        suffix = (f" by {user}" if user else "") + (f": {reason}" if reason else "")
+        names = tuple((key, text) for key, text in (("user", user), ("reason", reason)) if text)
+        return replace(self, line=self.line + suffix.replace("%", "%%"), names=(*self.names, *names))
 
 
 def _event(name: str, identifier: str, line: str, fields: str) -> Event:
@@ -149,6 +160,9 @@ DNS_SERVER = _event("dns-server", "3ab16d772ea040f9a4354de0238ae04b", "%s of %s 
 TABLE_REFUSED = _event("table-refused", "46d1d9af3dd440f3951bc8cc9eddb5e7", "the kernel refuses %s", "change")
 DRAIN = _event("drain", "539bc950fc1a4092aac307276f67594e", "%s: %s, as asked", "real_server what")
 WEIGHT_REQUEST = _event("weight-request", "7b1e6c0d94a24f5c8e3f2a6d51c0b987", "%s: %s, as asked", "real_server what")
+ELECTED = _event(
+    "elected", "e1c7a4d09b5f4f62a83d6c20f7b9145e", "%s is the primary of %s, as asked", "real_server virtual_server"
+)
 ANNOUNCED = _event("announced", "3c8e0b5f6d3a4c0f9f0a4c7be2d95a61", "%s: %s", "address what")
 VRRP_STATE = _event(
     "vrrp-state",

@@ -16,7 +16,9 @@ import os
 import time
 import zlib
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
+
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
 
 from ..paths import AGENT_STATE
 from ..problem import Finding, make_finding
@@ -26,6 +28,11 @@ log = logging.getLogger("lvs-agent")
 
 MastershipRequests = Mapping[str, tuple[str, float]]
 """By instance: takeover or standby, and when it ends in monotonic seconds. Without a time limit that is infinity."""
+
+
+class _Standbys(NamedTuple):
+    requests: MastershipRequests
+    signatures: Mapping[str, signature.Signature]
 
 
 def find_standby_path(state_directory: str, socket_path: str) -> str:
@@ -45,7 +52,9 @@ class RequestsFile:
         self.error = ""
         """Why the standbys on disk are not the present ones."""
         unsaved = self._unsaved.read()
-        stored = (self._disk.read() if unsaved is None and self._disk else unsaved) or {}
+        stored, self.signatures = (self._disk.read() if unsaved is None and self._disk else unsaved) or _Standbys(
+            {}, {}
+        )
         requests = {**stored, **(self._limited.read() or {})}  # the monotonic clock is the more reliable one
         now = time.monotonic()
         self.requests: MastershipRequests = {name: request for name, request in requests.items() if request[1] > now}
@@ -58,12 +67,15 @@ class RequestsFile:
         if damaged or unsaved is not None or stored.keys() != _select_standbys(self.requests).keys():
             self._store_standbys()
 
-    def keep(self, requests: MastershipRequests) -> None:
-        """Replace the requests and write them to the files."""
+    def keep(self, requests: MastershipRequests, signatures: Mapping[str, signature.Signature] | None = None) -> None:
+        """Replace the requests and write them to the files. Only the file of the standbys has room for signatures."""
         before, self.requests = self.requests, dict(requests)
+        signed_before, self.signatures = self.signatures, signatures or {}
         if requests != before:
             self._store_requests()
-        if _select_standbys(requests) != _select_standbys(before) or self.error:
+        standbys = _select_standbys(requests)
+        is_signed_anew = any(self.signatures.get(name) != signed_before.get(name) for name in standbys)
+        if standbys != _select_standbys(before) or is_signed_anew or self.error:
             self._store_standbys()
 
     def retry(self) -> None:
@@ -91,11 +103,11 @@ class RequestsFile:
             return
         standbys = _select_standbys(self.requests)
         try:
-            self._disk.write(_dump_standbys(standbys) if standbys else None)
+            self._disk.write(_dump_standbys(standbys, self.signatures) if standbys else None)
         except OSError as error:
             text = f"{self._disk.path} cannot be written, so a reboot undoes the last request: {error.strerror}"
             try:
-                self._unsaved.write(_dump_standbys(standbys))
+                self._unsaved.write(_dump_standbys(standbys, self.signatures))
             except OSError as second:
                 text += f"; so does a restart: {self._unsaved.path}: {second.strerror}"
             if text != self.error:
@@ -115,17 +127,19 @@ def _load_requests(document: Any) -> MastershipRequests:
     return {str(name): (str(kind), float(until)) for name, (kind, until) in document.items()}
 
 
-def _dump_standbys(standbys: Mapping[str, float]) -> dict[str, object]:
+def _dump_standbys(standbys: Mapping[str, float], signatures: Mapping[str, signature.Signature]) -> dict[str, object]:
     """`seconds` count from `written`, which is a time of the wall clock. None: no time limit."""
     now = time.monotonic()
     seconds = {name: until - now if math.isfinite(until) else None for name, until in standbys.items()}
-    return {"written": time.time(), "seconds": seconds}
+    signed = {name: list(signatures[name]) for name in standbys if name in signatures}
+    return {"written": time.time(), "seconds": seconds, **({"signatures": signed} if signed else {})}
 
 
-def _load_standbys(document: Any) -> MastershipRequests:
+def _load_standbys(document: Any) -> _Standbys:
     """A clock that is behind at boot, as on a host without a battery, does not make a standby longer than asked."""
     written = time.monotonic() - max(0.0, time.time() - float(document["written"]))
-    return {
+    requests = {
         str(name): ("standby", math.inf if seconds is None else written + float(seconds))
         for name, seconds in document["seconds"].items()
     }
+    return _Standbys(requests, {name: signature.load(row) for name, row in document.get("signatures", {}).items()})

@@ -14,13 +14,15 @@ from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
 import voluptuous as vol
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature, sign
 
 from ..network import parse_server
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]
-DrainWords = tuple[str, str, Optional[int], Optional[float], int, bool]
-"""The words of a request about drains: command, address, port, seconds until the deadline, floor, dry run."""
+DrainWords = tuple[str, str, Optional[int], Optional[float], int, bool, float]
+"""The words of a request about drains: command, address, port, seconds until the deadline, floor, dry run, and the
+seconds for which sticky clients stay."""
 MAX_WEIGHT = 0x7FFFFFFF
 """The kernel's largest weight."""
 _SERVER_FORM = "server must be ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT of a real_server"
@@ -58,6 +60,7 @@ _DRY_RUN: dict[object, object] = {
 }
 _DRAIN_LIMITS = {
     "deadline": _duration("deadline"),
+    "sticky": _duration("sticky"),
     vol.Optional("floor", default=1): vol.All(
         int, _not_boolean, vol.Range(min=0), msg="floor is how many servers each virtual_server keeps: 0 or more"
     ),
@@ -79,12 +82,19 @@ _WEIGHT = vol.Schema(
 _ELECT = vol.Schema({vol.Required("server", msg=_SERVER_FORM): _SERVER, **_DRY_RUN})
 _LEDGER = vol.Schema({"merged": vol.All(dict, msg="merged must be a ledger, as this command returns it")})
 _NO_KEYS = vol.Schema({})
+_NULLABLE = ("server", "deadline", "sticky")
+
+
+def read_signature(request: Mapping[str, object], now: float) -> Signature:
+    """Return the `user` and `reason`, which every request may have."""
+    return sign(request.get("user"), request.get("reason"), now)
 
 
 def _validate(schema: vol.Schema, request: Mapping[str, object]) -> Mapping[str, Any]:
-    """The fields in their own types. A null for `server` or `deadline` is the same as none."""
-    present = {key: value for key, value in request.items() if value is not None or key not in ("server", "deadline")}
-    present.pop("command", None)
+    """The fields in their own types. A null for `server`, `deadline` or `sticky` is the same as none."""
+    present = {key: value for key, value in request.items() if value is not None or key not in _NULLABLE}
+    for key in ("command", "user", "reason"):
+        present.pop(key, None)
     keys = [str(key) for key in schema.schema]
     unknown = [key for key in present if key not in keys]
     if unknown and schema.extra == vol.PREVENT_EXTRA:
@@ -111,7 +121,8 @@ def _move_clients(request: Mapping[str, object]) -> Message:
 def _drain(kind: str, request: Mapping[str, object]) -> Message:
     fields = _validate(_DRAINS if kind == "drains" else _DRAIN, request)
     address, port = fields.get("server", ("", None))
-    words: DrainWords = (kind, address, port, fields.get("deadline"), fields["floor"], fields["dry_run"])
+    sticky = fields.get("sticky", 0.0)
+    words: DrainWords = (kind, address, port, fields.get("deadline"), fields["floor"], fields["dry_run"], sticky)
     return "drain", words
 
 

@@ -12,6 +12,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Key, Ledger
@@ -90,6 +92,7 @@ class Request(Message):
     number: int
     kind: str
     words: tuple[Any, ...]
+    signature: Signature = UNSIGNED
 
 
 @dataclass(frozen=True)
@@ -235,6 +238,7 @@ class MastershipRequests(Fact):
     """By virtual router: `takeover` or `standby`, and when that ends, in monotonic seconds."""
 
     requests: Mapping[str, tuple[str, float]]
+    signatures: Mapping[str, Signature] = field(default_factory=dict)
 
 
 # -- between the VRRP process, the peers process and the checker -----------------------

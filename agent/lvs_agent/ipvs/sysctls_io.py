@@ -6,6 +6,9 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import STICKY_MARKER
 
 from ..system.namespaces_io import inside
 
@@ -20,6 +23,43 @@ def read_switch(name: str, namespace: str | None = None) -> bool | None:
             return file.read().strip() != "0"
     except OSError:
         return None
+
+
+class TemplateExpiry:
+    """Turns expire_quiescent_template off for a while. A file in `folder` tells the next process, and plays."""
+
+    _NAME = "expire_quiescent_template"
+
+    def __init__(self, folder: str, namespace: str | None) -> None:
+        self._marker, self._namespace = Path(folder, STICKY_MARKER), namespace
+        self.is_suspended = bool(folder) and self._marker.exists()
+
+    def is_usually_on(self) -> bool:
+        """Return whether the host has it on, but for `suspend`."""
+        return self.is_suspended or bool(read_switch(self._NAME, self._namespace))
+
+    def suspend(self) -> bool:
+        """Turn it off, also if another program has turned it on again. Return whether that has worked."""
+        try:
+            if not self.is_suspended:
+                self._marker.touch()
+                self.is_suspended = True
+            self._write(0)
+        except OSError:
+            return False
+        return True
+
+    def restore(self) -> None:
+        """Undo `suspend`. After an error, the next call tries again."""
+        if self.is_suspended:
+            with contextlib.suppress(OSError):
+                self._write(1)
+                self._marker.unlink(missing_ok=True)
+                self.is_suspended = False
+
+    def _write(self, value: int) -> None:
+        with inside(self._namespace):
+            Path("/proc/sys/net/ipv4/vs", self._NAME).write_text(str(value), encoding="ascii")
 
 
 def schedules_any_segment(namespace: str | None) -> bool:

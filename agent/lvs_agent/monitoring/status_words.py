@@ -8,6 +8,7 @@ import functools
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, REPLICA_TEXT
@@ -212,7 +213,8 @@ def judge_tracked(tracked: Tracked) -> tuple[State, str]:
 def describe_request(request: Request) -> str:
     """Describe an operator's takeover or standby."""
     left = request["seconds_left"]
-    return f"{request['asked']} as asked, " + ("without a time limit" if left is None else f"{duration(left)} left")
+    limit = "without a time limit" if left is None else f"{duration(left)} left"
+    return ", ".join(filter(None, (f"{request['asked']} as asked", limit, signature.describe(request))))
 
 
 def duration(seconds: float) -> str:

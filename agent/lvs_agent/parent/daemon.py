@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Callable
 
 from .. import KEEPALIVED, __version__
 from ..config import edits_io, prepared_table_io
-from ..config.revision_io import read_revision
+from ..config.revision_io import read_revision, read_signature
 from ..control import events, requests, unix
 from ..control.mastership_requests import RequestsFile, find_standby_path
 from ..control.recent import History
@@ -112,7 +112,7 @@ class Parent:
             messages.Journal(options.journal),
             messages.VrrpStates({}),
             messages.BfdStates({}),
-            messages.MastershipRequests(self.mastership_requests.requests),
+            messages.MastershipRequests(self.mastership_requests.requests, self.mastership_requests.signatures),
             *self._primaries.facts,
         )
         self.supervisor = Supervisor(self.loop, options, self.children, self.handover, hooks, facts)
@@ -263,7 +263,7 @@ class Parent:
         elif isinstance(message, messages.Answer):
             self.relay.on_answer(message.number, message.document)
         elif isinstance(message, messages.MastershipRequests):
-            self.mastership_requests.keep(message.requests)
+            self.mastership_requests.keep(message.requests, message.signatures)
         elif isinstance(message, (messages.OwnPrimaries, messages.TrackedPrimaries)):
             self._primaries.keep(message)
         elif isinstance(message, messages.AskStatus):
@@ -441,6 +441,7 @@ class Parent:
         name, read = requests.CHILDREN[command]
         try:
             kind, words = read(request)
+            signature = requests.read_signature(request, time.time())
         except ValueError as error:
             answer({"ok": False, "error": str(error)})
             return
@@ -453,7 +454,7 @@ class Parent:
             # Virtual routers get the stored requests when they begin, which would undo one that came before.
             is_early = child.kind.advertises and not child.ready
             send = functools.partial(self.relay.hold, name) if is_early else child.send
-        self.relay.forward(name, send, kind, words, answer)
+        self.relay.forward(name, send, kind, words, answer, signature)
 
     def _add_traffic(self, text: str) -> status_types.Status:
         """Only on request, because it takes long with thousands of servers."""
@@ -472,6 +473,7 @@ class Parent:
             "last_refusal": self.last_refusal,
             "revision": read_revision(self.config.sha256),
         }
+        read_signature(config["revision"]).add_to(config)
         watchers = observers.watchers(self.children.values(), self.exposition, self.options.pid_file)
         return parent_status.report(config, self.children.values(), watchers, self.loop.now())
 

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from typing import Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
+
 from ..ipc.messages import Message, Request, Send
 
 Answer = Callable[[dict[str, object]], None]
@@ -28,14 +30,22 @@ class Relay:
         for request in self._held.pop(child, ()):
             send(request)
 
-    def forward(self, child: str, send: Send | None, kind: str, words: tuple[object, ...], answer: Answer) -> None:
+    def forward(
+        self,
+        child: str,
+        send: Send | None,
+        kind: str,
+        words: tuple[object, ...],
+        answer: Answer,
+        signature: Signature = UNSIGNED,
+    ) -> None:
         """Send a request to a child, and its answer to `answer`. send: None if the child does not run."""
         if send is None:
             answer({"ok": False, "error": f"the {child} child does not run: the file has nothing for it to do"})
             return
         self._last += 1
         self._waiting[self._last] = (child, answer)
-        send(Request(self._last, kind, words))
+        send(Request(self._last, kind, words, signature))
 
     def is_waiting(self, child: str) -> bool:
         """Return whether a child has a request that it has not answered."""

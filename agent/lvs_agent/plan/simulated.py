@@ -126,7 +126,7 @@ def change(service: Service, events: Sequence[Event]) -> ServiceChange | None:
         outcome.Table(current, _build_service(service, drained=False)),
         outcome.Table(desired_table, _build_service(service, drained=bool(simulation.drained))),
         applied,
-        (*simulation.notes, *_notes(service)),
+        (*simulation.notes, *_notes(service, desired_table)),
     )
 
 
@@ -186,9 +186,15 @@ def _build_service(service: Service, *, drained: bool) -> servers.Service:
     )
 
 
-def _notes(service: Service) -> Iterable[str]:
+def _notes(service: Service, after: Iterable[servers.Server]) -> Iterable[str]:
     if service.services[0].timeout:
         yield "persistence_timeout: the results are for clients whose timeout has expired; others keep their server"
+    scheduler, weights = service.services[0].scheduler, {server.weight for server in after} - {0}
+    if scheduler in ("wlc", "sed", "nq") and len(weights) > 1:
+        yield (
+            f"{scheduler}: these shares hold only if all connections stay open. Beside keep-alive clients, a server"
+            " with a small weight may get no request; lvs_sched wrr gives each server its share"
+        )
     if any(each.upper for each in service.destinations.values()):
         yield "uthreshold: not counted; the results are for servers below it"
 

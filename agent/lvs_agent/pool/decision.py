@@ -70,6 +70,8 @@ class Circumstances(NamedTuple):
     """They have left the file, and keep their connections for a while."""
     keeps_sessions: bool = False
     """The service has sticky clients, and they stay with a server of weight 0."""
+    sticky: Collection[str] = ()
+    """Drained servers that would lose their sticky clients with a weight of 0 (sticky.py)."""
 
 
 class _Case(NamedTuple):
@@ -276,6 +278,12 @@ def _move_clients(case: _Case) -> _Changes:
     return ((key, None) for key in case.circumstances.giving_errors if case.decisions.get(key, _ABSENT).weight == 0)
 
 
+def _keep_sessions(case: _Case) -> _Changes:
+    for key, _weight in case.list_chosen(case.circumstances.sticky):
+        if key in case.circumstances.drains:
+            yield key, _Limit(case.pool.by_key[key].full_weight, 1)
+
+
 def _pin_to_local_server(case: _Case) -> _Changes:
     """The local server gets all new connections, whatever its state is here, because the master has chosen it."""
     pin = case.circumstances.pin
@@ -314,5 +322,6 @@ RULES: tuple[tuple[ServerReason, Callable[[_Case], _Changes]], ...] = (
     (ServerReason.FLOWS_MOVED, _move_flows),
     (ServerReason.SESSIONS_MOVED, _move_sessions),
     (ServerReason.CLIENTS_MOVED, _move_clients),
+    (ServerReason.SESSIONS_KEPT, _keep_sessions),
     (ServerReason.LOCAL_NODE, _pin_to_local_server),
 )

@@ -128,9 +128,11 @@ def run(
             messages.Advertise: lambda message: routers.on_rival(message.router),
             messages.Relayed: routers.relay.on_message,
             messages.Announce: lambda message: routers.announce(message.router),
-            messages.Request: lambda message: standby.ask(message.number, *message.words),
+            messages.Request: standby.ask,
             messages.StandbyPrepared: standby.on_prepared,
-            messages.MastershipRequests: lambda message: routers.mastership.resume(message.requests),
+            messages.MastershipRequests: lambda message: routers.mastership.resume(
+                message.requests, message.signatures
+            ),
             messages.TrackedChecks: routers.on_checks,
         },
         first={

@@ -16,6 +16,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
+
 from ..control import events
 from ..ipc import messages
 from ..vrrp import planned
@@ -83,10 +85,12 @@ class Mastership:
         """The instances whose master has offered the VIPs since their last request."""
         self._standby_until = -math.inf
         """The end of the standby of the whole director."""
+        self._signatures: dict[str, Signature] = {}
+        """Of the last request for each instance, and for DIRECTOR."""
 
-    def resume(self, requests: MastershipRequests) -> None:
+    def resume(self, requests: MastershipRequests, signatures: Mapping[str, Signature]) -> None:
         """Take over the requests that were made to an earlier process."""
-        self.resumed = dict(requests)
+        self.resumed, self._signatures = dict(requests), dict(signatures)
         _kind, self._standby_until = self.resumed.pop(DIRECTOR, ("", -math.inf))
 
     def begin(self, name: str) -> None:
@@ -94,6 +98,7 @@ class Mastership:
         if name in self.resumed:
             self._continue(name, *self.resumed.pop(name))
         elif self._standby_until > self.loop.now():
+            self._signatures[name] = self._signatures.get(DIRECTOR, UNSIGNED)
             self._continue(name, "standby", self._standby_until)
 
     def regroup(self) -> None:
@@ -101,6 +106,7 @@ class Mastership:
         for name, (kind, until) in list(self.mastership_requests.items()):
             for member in self.ports.members(name):
                 if kind == "standby" and member not in self.mastership_requests:
+                    self._signatures[member] = self._signatures.get(name, UNSIGNED)
                     self._continue(member, kind, until)
 
     def _continue(self, name: str, kind: str, until: float) -> None:
@@ -112,13 +118,16 @@ class Mastership:
 
     def configure(self, names: Mapping[str, str]) -> None:
         """After a reload, drop requests for removed instances and rename the others. names: new name by old name."""
-        before = dict(self.mastership_requests)
+        before, signatures = dict(self.mastership_requests), dict(self._signatures)
         self._forget([name for name in before if names.get(name) != name])
         for name, (kind, until) in before.items():
             if names.get(name, name) != name:
+                self._signatures[names[name]] = signatures.get(name, UNSIGNED)
                 self._request([names[name]], kind, until)
 
-    def ask(self, number: int, kind: str, names: Sequence[str], seconds: float) -> None:
+    def ask(
+        self, number: int, kind: str, names: Sequence[str], seconds: float, signature: Signature = UNSIGNED
+    ) -> None:
         """Handle one request; the parent gets the answer under `number` when the result is known."""
         chosen, unknown = self._select(names)
         routers = self.ports.routers
@@ -149,9 +158,11 @@ class Mastership:
                 self._leaving[name] = routers[name].machine.since
         for name in self._one_of_each_group(chosen):
             if kind == "end":
-                log.info(events.REQUEST_ENDED, name)
+                log.info(events.REQUEST_ENDED.add_signature(signature), name)
             else:
-                log.info(events.REQUEST if math.isfinite(seconds) else events.UNLIMITED_REQUEST, name, kind, seconds)
+                event = events.REQUEST if math.isfinite(seconds) else events.UNLIMITED_REQUEST
+                log.info(event.add_signature(signature), name, kind, seconds)
+        self._signatures.update(dict.fromkeys(chosen if names else [*chosen, DIRECTOR], signature))
         if kind != "standby" or not names:
             self._standby_until = now + seconds if kind == "standby" else -math.inf
         if kind == "end":
@@ -181,7 +192,9 @@ class Mastership:
         """JSON-able."""
         now = self.loop.now()
         return {
-            name: {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
+            name: self._signatures.get(name, UNSIGNED).add_to(
+                {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
+            )
             for name, (kind, until) in self.mastership_requests.items()
         }
 
@@ -267,7 +280,8 @@ class Mastership:
         requests = dict(self.mastership_requests)
         if self._standby_until > self.loop.now():
             requests[DIRECTOR] = ("standby", self._standby_until)
-        self.ports.send(messages.MastershipRequests(requests))
+        signatures = {name: each for name, each in self._signatures.items() if not each.is_empty}
+        self.ports.send(messages.MastershipRequests(requests, signatures))
 
     # result
 

@@ -8,7 +8,6 @@ A busy director can need longer than the skew time to set its packet filter.
 from __future__ import annotations
 
 import functools
-from collections.abc import Sequence
 from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
@@ -26,11 +25,12 @@ class PlannedStandby:
         self._mastership, self._is_linked = mastership, is_linked
         self._delayed: tuple[int, Callable[[], None]] | None = None
 
-    def ask(self, number: int, kind: str, names: Sequence[str], seconds: float) -> None:
+    def ask(self, request: messages.Request) -> None:
         """As Mastership.ask. A request ends the delay of the one before it."""
+        number, (kind, names, seconds), signature = request.number, request.words, request.signature
         self._proceed()
         loop, ports = self._mastership.loop, self._mastership.ports
-        ask = functools.partial(self._mastership.ask, number, kind, names, seconds)
+        ask = functools.partial(self._mastership.ask, number, kind, names, seconds, signature)
         question = self._choose_question(number, kind) if self._is_linked() else None
         if question is None:
             ask()

@@ -8,6 +8,15 @@
   register: lvs_change_finishing
   ignore_errors: true # the other directors have copies of its connections
 
+- name: Let a rollback in during the wait
+  lvs.cluster.play_lock:
+    state: waiting
+  loop: &locked >-
+    {{ groups[lvs_directors_group | default('directors')] if ansible_play_hosts | map('extract', hostvars)
+    | selectattr('lvs_change_finishing.seconds_left', 'defined') | selectattr('lvs_change_finishing.seconds_left') | list else [] }}
+  delegate_to: "{{ item }}"
+  run_once: true
+
 - name: Wait for the clients of the removed servers, at most for drain_timeout
   lvs.cluster.director_commit:
     state: finished
@@ -20,6 +29,14 @@
 - name: Connect anew after a wait without an answer
   ansible.builtin.include_tasks: "{{ ansible_search_path[0] }}/reconnect.yml"
   when: lvs_result is failed
+
+- name: Stop if another play has taken over
+  lvs.cluster.play_lock:
+    state: resumed
+  loop: *locked
+  delegate_to: "{{ item }}"
+  run_once: true
+  any_errors_fatal: true
 
 # If this fails, the next play does it.
 - name: Close the firewall for the responses of former NAT servers

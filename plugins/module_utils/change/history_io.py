@@ -18,6 +18,7 @@ from typing import Any
 from ..director_files import file_io
 from ..director_files.original_state import File, read_file_state
 from ..host.settings import RecordError
+from ..paths import REVISION_SIGNATURE_FILE
 from ..state_file_io import StateFile, parse_rows
 from .revision import MARKER, Revision
 
@@ -89,6 +90,8 @@ def read_earlier_format(path: str) -> tuple[Revision, ...]:
 def write_history(history: Sequence[Revision]) -> None:
     """Replace the history. Only root can read it, as it contains secrets."""
     _open_list().write([one.dump() for one in history])
+    signed = {one.id: list(one.signature) for one in history[:1] if not one.signature.is_empty}
+    StateFile(f"{STORE}/{os.path.basename(REVISION_SIGNATURE_FILE)}", dict).write(signed or None)
     for name in ("current.conf", "current.json", "previous.conf", "previous.json"):
         with contextlib.suppress(FileNotFoundError):
             os.unlink(f"{STORE}/{name}")

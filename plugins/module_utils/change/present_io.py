@@ -83,7 +83,7 @@ def capture(director: DirectorState, history: Sequence[Revision], wanted: Revisi
         present = replace(present, files={**files, last.path: last.with_data(loaded).files[last.path]})
     is_confirmed = all(present.files[path].content == file.content for path, file in last.files.items())
     if is_confirmed and director.before and director.engine == last.engine:
-        return replace(present, id=last.id, created=last.created, routers=last.routers), edit
+        return replace(present, id=last.id, created=last.created, routers=last.routers, signature=last.signature), edit
     return _name(present, history), edit
 
 

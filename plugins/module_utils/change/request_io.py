@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable
 
+from .. import signature
 from ..director_files import file_io, output, scripts
 from ..engine import install_io as package
 from ..engine import layout
@@ -116,6 +117,8 @@ def make_change(options: Options, director: DirectorState, wanted: Revision) -> 
     if wanted.entry.runs and wanted.keepalived is None:
         marker = install_io.make_file(format_marker(wanted.id, file_io.checksum(wanted.data or b"")).encode(), 0o644)
         wanted = replace(wanted, own_files={**wanted.own_files, MARKER: marker})
+    if "signature" in request and not request.get("discard"):  # a revert only returns to somebody else's revision
+        wanted = replace(wanted, signature=signature.load(request["signature"]))
     hold, discard = Hold.load(request.get("hold")), bool(request.get("discard"))
     if edit and edit.data == wanted.data:
         edit = None

@@ -12,6 +12,8 @@ from typing import Any
 from ..director_files.original_state import File, Service
 from ..host import settings
 from ..paths import REVISION_FILE
+from ..signature import UNSIGNED, Signature, describe
+from ..signature import load as load_signature
 from .standing import Entry, Router, dump_routers, load_routers
 
 MARKER = REVISION_FILE
@@ -25,7 +27,7 @@ class Revision:
     MARKER. program: the version of the agent. wants: kernel modules, sysctls and firewall rules by their owner in the
     host's record; an empty value removes the owner. foreign: the files that this collection had not changed yet.
     keepalived: the state of its unit, if this collection had not changed a service yet.
-    is_rejected: a rollback has taken it away, and it has not run since.
+    is_rejected: a rollback has taken it away, and it has not run since. signature: of the play that installed it last.
     """
 
     id: str
@@ -41,6 +43,7 @@ class Revision:
     routers: tuple[Router, ...] = ()
     real_servers: Mapping[str, Sequence[object]] | None = None
     is_rejected: bool = False
+    signature: Signature = field(default=UNSIGNED, compare=False)
 
     @property
     def data(self) -> bytes | None:
@@ -51,7 +54,8 @@ class Revision:
     def entry(self) -> Entry:
         """What the controller needs to know of it."""
         runs = bool(self.engine and self.data)
-        return Entry(self.id, self.created, runs, self.routers, self.real_servers, self.engine or "", self.is_rejected)
+        engine, asker = self.engine or "", describe(self.signature.add_to({}))
+        return Entry(self.id, self.created, runs, self.routers, self.real_servers, engine, self.is_rejected, asker)
 
     def with_data(self, data: bytes) -> Revision:
         """The revision with another configuration file."""
@@ -82,6 +86,7 @@ class Revision:
             routers=load_routers(data["routers"]),
             real_servers=data["real_servers"],
             is_rejected=bool(data.get("is_rejected")),  # the lists of versions before 1.5 lack it
+            signature=load_signature(data.get("signature")),
         )
 
 

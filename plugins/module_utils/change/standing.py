@@ -165,6 +165,8 @@ class Entry:
     real_servers: Mapping[str, Sequence[Any]] | None = None
     engine: str = ""
     is_rejected: bool = False
+    asker: str = ""
+    """Who has installed it, when and why, in words."""
 
 
 @dataclass(frozen=True)
@@ -205,6 +207,7 @@ class DirectorStanding:
                 row["real_servers"],
                 str(row.get("engine", "")),
                 bool(row.get("is_rejected")),
+                str(row.get("asker", "")),
             )
             for row in data["history"]
         )

@@ -15,12 +15,15 @@ reader notes how far it has read, so that those commands are not raised later. S
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from ipaddress import ip_address
 from typing import Any, NamedTuple, Union
 
+from .. import signature
 from ..network import format_endpoint
+from ..signature import UNSIGNED, Signature
 
 DRAIN, WEIGHT = "drain", "weight"
 ALL_PORTS = 0
@@ -32,6 +35,7 @@ MAX_AUTHORS = 16
 MAX_TOMBSTONES = 2000
 RECORDS_PER_PART = 256
 """So many records and commands fit into a message of the peer link, and into a request on the control socket."""
+_BYTES_PER_RECORD = 200
 _MAX_VERSION, _MAX_WEIGHT, _MAX_PORT = 2**62, 0x7FFFFFFF, 65535
 
 
@@ -68,6 +72,17 @@ Setting = Union[Period, int]
 """A drain, or a weight."""
 
 
+class Details(NamedTuple):
+    """What a command says besides its setting. Version 1.5 drops this, so it must never decide which command wins."""
+
+    signature: Signature = UNSIGNED
+    sticky_until: float = 0.0
+    """Until then, in seconds since the epoch, a drained server keeps its sticky clients."""
+
+
+NO_DETAILS = Details()
+
+
 class Command(NamedTuple):
     """One director's last command for a key."""
 
@@ -77,6 +92,7 @@ class Command(NamedTuple):
     setting: Setting | None = None
     is_forced: bool = False
     """The drain may leave a service without a working server."""
+    details: Details = NO_DETAILS
 
 
 class Record(NamedTuple):
@@ -95,6 +111,19 @@ class Record(NamedTuple):
     def is_forced(self) -> bool:
         """Whether no director has to judge this drain."""
         return any(command.is_forced for command in self.commands)
+
+    @property
+    def details(self) -> Details:
+        """Those of the command that holds. A play gives each director a drain of its own, which differ only in time."""
+        has_setting = self.setting is not None
+        agreeing = [
+            each for each in self.commands if not each.is_overruled and (each.setting is not None) == has_setting
+        ]
+        if isinstance(self.setting, int):
+            agreeing = [each for each in agreeing if each.setting == self.setting]
+        return max(
+            (each.details for each in agreeing), key=lambda each: (each.signature.time, each), default=NO_DETAILS
+        )
 
     @property
     def has_conflict(self) -> bool:
@@ -125,7 +154,11 @@ class Ledger(NamedTuple):
 
 
 def record_commands(
-    ledger: Ledger, changes: Mapping[Key, Setting | None], author: int, forced: Collection[Key] = ()
+    ledger: Ledger,
+    changes: Mapping[Key, Setting | None],
+    author: int,
+    forced: Collection[Key] = (),
+    details: Details = NO_DETAILS,
 ) -> Ledger:
     """Return the ledger after commands on this director. Also one that changes nothing overrules all that are known."""
     records, serial = dict(ledger.records), 1 + _find_last_serial(ledger)
@@ -134,7 +167,12 @@ def record_commands(
         known = [Command(each.author, each.version) for each in before.commands if each.author != author]
         if key in records and not before.commands:
             known.append(Command(UNKNOWN_AUTHOR, before.version))
-        command = Command(author, before.version + 1, is_overruled=False, setting=setting, is_forced=key in forced)
+        whole = ledger.records.get(key.whole, Record(0, None))
+        is_rest_of_whole = key.port != ALL_PORTS and setting is not None and setting == whole.setting
+        own = whole.details if is_rest_of_whole and key.whole in changes else details
+        command = Command(
+            author, before.version + 1, is_overruled=False, setting=setting, is_forced=key in forced, details=own
+        )
         records[key] = Record(command.version, setting, serial, _limit_commands([*known, command]))
     return _drop_old_tombstones(ledger._replace(records=records))
 
@@ -191,8 +229,8 @@ def _join_records(one: Record, other: Record) -> Record:
     return Record(highest.version, safest.setting, max(one.serial, other.serial), _limit_commands(latest.values()))
 
 
-def _weigh(command: Command) -> tuple[tuple[float, ...], bool]:
-    return _rank(Record(0, command.setting)), command.is_forced
+def _weigh(command: Command) -> tuple[tuple[float, ...], bool, Details]:
+    return _rank(Record(0, command.setting)), command.is_forced, command.details
 
 
 def _limit_commands(commands: Iterable[Command]) -> tuple[Command, ...]:
@@ -253,11 +291,13 @@ def split(ledger: Ledger) -> list[Ledger]:
     parts: list[dict[Key, Record]] = [{}]
     room = RECORDS_PER_PART
     for key, record in ledger.records.items():
-        if room <= len(record.commands):
+        texts = [json.dumps(each.details) for each in record.commands if each.details != NO_DETAILS]
+        size = 1 + len(record.commands) + math.ceil(sum(map(len, texts)) / _BYTES_PER_RECORD)
+        if room < size:
             parts.append({})
             room = RECORDS_PER_PART
         parts[-1][key] = record
-        room -= 1 + len(record.commands)
+        room -= size
     return [ledger._replace(records=part) for part in parts]
 
 
@@ -265,10 +305,15 @@ def dump(ledger: Ledger) -> dict[str, Any]:
     """Return the ledger for JSON. A record is [kind, address, port, version, serial, setting, commands]."""
     rows = []
     for key, record in ledger.records.items():
-        commands = [[*each[:3], _dump_setting(each.setting), each.is_forced] for each in record.commands]
+        commands = [_dump_command(each) for each in record.commands]
         rows.append([*key, record.version, record.serial, _dump_setting(record.setting), commands])
     origins = {"origin": ledger.origin, "taken": [list(pair) for pair in sorted(ledger.taken)]}
     return {"new": ledger.is_new, "forgotten": ledger.forgotten, "records": rows, **origins}
+
+
+def _dump_command(command: Command) -> list[object]:
+    details = [] if command.details == NO_DETAILS else [list(command.details.signature), command.details.sticky_until]
+    return [*command[:3], _dump_setting(command.setting), command.is_forced, *details]
 
 
 def _dump_setting(setting: Setting | None) -> object:
@@ -292,10 +337,12 @@ def load(document: Any) -> Ledger:
 
 
 def _load_command(kind: str, row: Any) -> Command:
-    author, version, is_overruled, setting, is_forced, *_later = row
+    author, version, is_overruled, setting, is_forced, *later = row
     command = Command(load_integer(author), load_integer(version))
     if is_overruled:
         return command
+    if later[1:]:
+        command = command._replace(details=Details(signature.load(later[0]), _load_time(later[1])))
     return command._replace(is_overruled=False, setting=load_setting(kind, setting), is_forced=is_forced is True)
 
 

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from ..state_file_io import PartlyReadError, StateFile, parse_rows
 from . import last_server, ledger
-from .ledger import DRAIN, WEIGHT, Key, Ledger, Record, Setting
+from .ledger import DRAIN, NO_DETAILS, WEIGHT, Details, Key, Ledger, Record, Setting
 
 LEDGER = "ledger.json"
 JOURNALS = {DRAIN: "drains.json", WEIGHT: "weights.json"}
@@ -40,9 +40,11 @@ class Stored(NamedTuple):
         spared = frozenset(key for key in self.spared if last_server.is_covered(key, unconfirmed))
         return Stored(wanted, self.author, unconfirmed, spared)
 
-    def record_commands(self, changes: Mapping[Key, Setting | None], *forced: Key) -> Stored:
+    def record_commands(
+        self, changes: Mapping[Key, Setting | None], *forced: Key, details: Details = NO_DETAILS
+    ) -> Stored:
         """Return the state after commands on this director."""
-        return self.replace_ledger(ledger.record_commands(self.ledger, changes, self.author, forced))
+        return self.replace_ledger(ledger.record_commands(self.ledger, changes, self.author, forced, details))
 
 
 class Store:

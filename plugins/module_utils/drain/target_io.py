@@ -14,20 +14,40 @@ from . import named_servers, plan
 
 
 class TargetError(Exception):
-    """The options name no single server. result: what the module returns for that."""
+    """The options name no server, or an ambiguous one. result: what the module returns for that."""
 
     def __init__(self, reason: str, **more: object) -> None:
         super().__init__(reason)
         self.result: dict[str, Any] = {"msg": f"server: {reason}", **more}
 
 
-def read_target(servers: Sequence[str], port: int | None) -> plan.Target:
-    """Return the target for some addresses, or for one name. Raises TargetError."""
+def read_targets(servers: Sequence[str], port: int | None) -> dict[str, plan.Target]:
+    """Return the target of each address, and of each name that this director knows. Raises TargetError without any."""
+    targets, unknown = {}, TargetError("name at least one")
+    for server in servers:
+        try:
+            targets[server] = _read_server(server, port)
+        except TargetError as error:
+            if "real_servers" not in error.result:
+                raise
+            unknown = error
+    if not targets:
+        raise unknown
+    return targets
+
+
+def join_targets(targets: Mapping[str, plan.Target]) -> plan.Target:
+    """Return one target for all of these. Raises TargetError."""
+    ports = {target.port for target in targets.values()}
+    if len(ports) > 1:
+        raise TargetError(f"{', '.join(targets)} stand for different ports; name them one at a time", refused=True)
+    return plan.Target(tuple(dict.fromkeys(each for one in targets.values() for each in one.servers)), ports.pop())
+
+
+def _read_server(server: str, port: int | None) -> plan.Target:
     try:
-        return plan.Target(tuple(str(ip_address(server)) for server in servers), port)
+        return plan.Target((str(ip_address(server)),), port)
     except ValueError as error:
-        if len(servers) > 1:
-            raise TargetError(str(error)) from None
         status: Mapping[str, Any] = (ask_agent("status") or {}).get("status") or {}
         if not status.get("checker") and "checker" in status.get("processes", ["checker"]):
             raise TargetError(
@@ -35,17 +55,17 @@ def read_target(servers: Sequence[str], port: int | None) -> plan.Target:
             ) from None
     known = named_servers.list_servers((status.get("checker") or {}).get("services", ()))
     try:
-        targets = named_servers.find_targets(servers[0] if port is None else f"{servers[0]}:{port}", known)
+        targets = named_servers.find_targets(server if port is None else f"{server}:{port}", known)
     except named_servers.AmbiguousNameError as error:
         raise TargetError(str(error), refused=True) from None
     except ValueError:
         places = list(dict.fromkeys(server for _service, server in plan.places_of_agent(status)))
         where = "here" if port is None else f"on port {port} here"
         raise TargetError(
-            f"{servers[0]!r} is neither an address nor the name of a server {where}", real_servers=places
+            f"{server!r} is neither an address nor the name of a server {where}", real_servers=places
         ) from None
     ports = {number for _address, number in targets}
     if len(ports) > 1:
         names = ", ".join(map(named_servers.format_target, targets))
-        raise TargetError(f"{servers[0]!r} stands for several ports: {names}; write NAME:PORT", refused=True)
+        raise TargetError(f"{server!r} stands for several ports: {names}; write NAME:PORT", refused=True)
     return plan.Target(tuple(address for address, _number in targets), ports.pop())

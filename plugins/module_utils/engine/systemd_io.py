@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import json
 import os
 import socket
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, cast
 
 from ..optional_io import read_text
 from ..paths import CONTROL_SOCKET, SYSTEMD_MARKER
+from ..signature import send_to_any_version
 from . import alias, floating_units_io, layout, versions
 from .commands import ADD_ALIAS, ENGINES, REMOVE_ALIAS, Command, Unit
 
@@ -94,11 +96,16 @@ def read_units(run: Run) -> dict[str, Unit]:
 
 def ask_agent(command: str, path: str = CONTROL, **words: object) -> Response | None:
     """The answer of the running agent to a command. None if no agent answers. words: the arguments of the command."""
+    request = {"command": command, **words}
+    return cast("Response | None", send_to_any_version(functools.partial(_send_request, path), request))
+
+
+def _send_request(path: str, request: Mapping[str, object]) -> Response | None:
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as control:
             control.settimeout(_ANSWER_TIMEOUT)
             control.connect(path)
-            control.sendall(json.dumps({"command": command, **words}).encode() + b"\n")
+            control.sendall(json.dumps(request).encode() + b"\n")
             with control.makefile("rb") as lines:
                 answer = json.loads(lines.readline() or b"null")
     except (OSError, ValueError):

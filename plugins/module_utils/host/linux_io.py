@@ -17,7 +17,7 @@ from typing import Any, Callable, Optional
 
 from ..atomic_io import replace_file
 from ..interfaces import InterfaceError, read_interfaces
-from ..paths import SYSTEMD_MARKER
+from ..paths import AGENT_STATE, STICKY_MARKER, SYSTEMD_MARKER
 from . import firewalls, sysctl_order
 from .settings import (
     Facts,
@@ -371,6 +371,8 @@ def _has_module(name: str) -> bool:
 
 def _read_sysctl(key: str) -> Value:
     """Return the value with spaces between its words, where the kernel prints tabs."""
+    if key == "net.ipv4.vs.expire_quiescent_template" and os.path.exists(f"{AGENT_STATE}/{STICKY_MARKER}"):
+        return "1"  # the agent restores it when a drain has waited
     text = _read(_sysctl(key))
     return None if text is None else " ".join(text.split())
 

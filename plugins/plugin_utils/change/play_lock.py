@@ -5,6 +5,9 @@
 
 Two plays may come from different controllers, so the lock is on the directors. It is a lease, which a process of the
 controller renews (lock_keeper_io.py). A controller that dies stops renewing it.
+
+While a play only waits for a drain, the file play.waits has its token, and a rollback may take the lock. The rollback
+notes the token in play.lost, which stops the first play after its wait: what it was about to do is out of date.
 """
 
 from __future__ import annotations
@@ -24,6 +27,7 @@ LEASE_TIME = 30
 RENEWAL_INTERVAL = 10
 SWITCH = "lvs_lock"
 TAKEN = "lvs-lock: taken"
+LOST = "lvs-lock: lost"
 _HELD = "lvs-lock: held by "
 _SYSTEMD = "/run/systemd/system"
 """Without it the host is an image that is being built, or a namespace that shares /run with the controller."""
@@ -39,12 +43,29 @@ def list_directors(inventory: Inventory, host: str, play_hosts: Sequence[str]) -
     return directors if [name for name in directors if name in play_hosts][:1] == [host] else []
 
 
-def format_request(token: str, holder: str) -> str:
-    """Return the command that takes or renews the lock, unless another play has it. token: hexadecimal."""
+def format_request(token: str, holder: str, *, is_urgent: bool = False) -> str:
+    """Return the command that takes or renews the lock, unless another play has it. token: hexadecimal.
+
+    is_urgent: take it also from a play that only waits.
+    """
+    displace = f'[ "$token" != {token} ] && grep -qsx "$token" play.waits && cat play.waits >>play.lost && token='
     return _format_command(f"""\
 IFS=. read -r now rest </proc/uptime
+{displace if is_urgent else ""}
 if [ "${{token:-{token}}}" != {token} ] && [ "$ends" -gt "$now" ]; then printf '\\n%s\\n' "{_HELD}$holder"
 else printf '%s\\n' "{token} $((now + {LEASE_TIME})) "{shlex.quote(holder)} >play.lock && echo {TAKEN}; fi""")
+
+
+def format_pause(token: str) -> str:
+    """Return the command that lets a rollback take the lock."""
+    return _format_command(f'[ "$token" != {token} ] || echo {token} >play.waits')
+
+
+def format_resumption(token: str) -> str:
+    """Return the command that ends the pause. It prints LOST if a rollback has taken the lock meanwhile."""
+    return _format_command(f"""\
+! grep -qsx {token} play.waits || rm play.waits
+! grep -qsx {token} play.lost || echo {LOST}""")
 
 
 def format_release(token: str) -> str:
@@ -62,6 +83,12 @@ def find_holder(output: str) -> str:
     """Return the other play from the output of a request, or ''."""
     found = re.search(f"^{_HELD}(.*)", output, re.MULTILINE)
     return found[1].strip() if found else ""
+
+
+LOSS = (
+    "a rollback has taken over while this play waited for a drain, so this play changes nothing more."
+    " Run it again if you still want its change"
+)
 
 
 def describe_refusal(director: str, holder: str) -> str:

@@ -328,6 +328,7 @@ def _list_common_ids(histories: Sequence[Collection[str]]) -> list[str]:
     return [name for name in histories[0] if all(name in history for history in histories)]
 
 
-def _describe_ids(ids: Collection[str]) -> str:
+def _describe_ids(ids: Mapping[str, Entry]) -> str:
     """Name each revision once, also if it is stored under its id from before 1.2."""
-    return ", ".join(name for name in ids if not any(replaces_id(other, name) for other in ids))
+    names = [name for name in ids if not any(replaces_id(other, name) for other in ids)]
+    return ", ".join(f"{name} ({ids[name].asker})" if ids[name].asker else name for name in names)

@@ -35,7 +35,7 @@ _RANKS: tuple[tuple[str, ...], ...] = (
         *_SERVER,
         *("server-removed", "service-removed"),
         *(*_QUORUM, "server-held", "server-free", "sorry-server", "backup-pool", "drain"),
-        *("weight-request", "mastership-request", "server-fails-open", "tracked"),
+        *("weight-request", "mastership-request", "server-fails-open", "tracked", "elected"),
         *("mastership-request-over", "mastership-request-ended", "segment-finding", "vrrp-addresses-taken"),
         *("advert-refused", "timer-late", "table-repaired", "table-refused"),
     ),

@@ -195,3 +195,29 @@ def test_sticky_clients_stay_with_a_drained_server_only_with_sticky_drain(make_p
     pair.site.servers["r2"].kill()
     becomes(pair.read_weights, {"r1": 1} if stays else {"r1": 1, "r2": 0})
     assert {get_from(pair, number) for number in sticky} == {"r1"}
+
+
+def try_from(pair, number):
+    try:
+        return get_from(pair, number)
+    except OSError:
+        return ""
+
+
+def test_sticky_clients_stay_while_a_drain_waits_and_leave_a_failed_server(make_pair):
+    pair = make_pair(persistence_timeout=600)
+    sticky = [number for number in range(1, 11) if get_from(pair, number) == "r2"]
+    address = pair.site.addresses["r2"]
+    becomes(lambda: ask(pair.master, "drain", server=address, sticky=600)["ok"], expected=True)
+    assert {get_from(pair, number) for number in range(11, 21)} == {"r1"}
+    assert {get_from(pair, number) for number in sticky} == {"r2"}
+    assert ask(pair.master, "drains")["drains"][0]["sessions"] == len(sticky)
+    assert ask(pair.master, "drain", server=address)["ok"]
+    assert get_from(pair, sticky.pop()) == "r1"
+    assert ask(pair.master, "drain", server=address, sticky=1)["ok"]
+    becomes(lambda: get_from(pair, sticky[0]), "r1")
+    assert ask(pair.master, "drain", server=address, sticky=600)["ok"]
+    assert get_from(pair, sticky[1]) == "r2"
+    pair.site.servers["r2"].kill()
+    becomes(lambda: try_from(pair, sticky[1]), "r1")
+    assert pair.read_weights() == {"r1": 1, "r2": 0}

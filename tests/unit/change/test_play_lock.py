@@ -87,3 +87,20 @@ def test_the_keeper_outlasts_a_lost_director_but_not_its_play(tmp_path, monkeypa
             play.kill()
             play.wait()
         assert appears(tmp_path / "released")
+
+
+def roll_back(token):
+    return play_lock.find_holder(execute(play_lock.format_request(token, "rollback", is_urgent=True)))
+
+
+@pytest.mark.usefixtures("run")
+def test_a_rollback_takes_the_lock_only_from_a_play_that_waits():
+    assert (request("a1", "site"), roll_back("b2")) == ("taken", "site")
+    execute(play_lock.format_pause("a1"))
+    assert play_lock.LOST not in execute(play_lock.format_resumption("a1"))
+    assert roll_back("b2") == "site"
+    execute(play_lock.format_pause("a1"))
+    assert (request("c3"), roll_back("b2"), request("a1"), roll_back("d4")) == ("site", "", "rollback", "rollback")
+    execute(play_lock.format_release("b2"))
+    assert request("a1") == "taken", "its keeper goes on"
+    assert play_lock.LOST in execute(play_lock.format_resumption("a1"))

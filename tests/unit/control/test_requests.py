@@ -93,7 +93,7 @@ def test_a_change_with_an_unknown_key_is_refused(request_, message) -> None:
 
 def test_null_is_no_server_and_no_deadline_and_a_query_ignores_unknown_keys() -> None:
     request = {"command": "drains", "server": None, "deadline": None, "newer": 1}
-    assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1, False))
+    assert requests.CHILDREN["drains"][1](request) == ("drain", ("drains", "", None, None, 1, False, 0.0))
 
 
 def test_relay() -> None:

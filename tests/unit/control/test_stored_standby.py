@@ -9,6 +9,7 @@ import math
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 from lvs_agent.control import mastership_requests, requests
 from lvs_agent.control.mastership_requests import RequestsFile, find_standby_path
@@ -101,3 +102,9 @@ def test_only_a_standby_can_be_unlimited():
     assert requests.CHILDREN["standby"][1]({"seconds": None}) == ("mastership", ("standby", (), math.inf))
     with pytest.raises(ValueError, match="from 1 to"):
         requests.CHILDREN["takeover"][1]({"seconds": None})
+
+
+def test_a_standby_keeps_its_user_and_reason(tmp_path):
+    paths, signatures = (str(tmp_path / "run.json"), str(tmp_path / "disk.json")), {"V": Signature("alice", "fan", 1.0)}
+    RequestsFile(*paths).keep({"V": ("standby", math.inf)}, signatures)
+    assert RequestsFile(*paths).signatures == signatures

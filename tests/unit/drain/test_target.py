@@ -32,27 +32,28 @@ def status(monkeypatch):
     [
         (["10.9.9.9", "2001:DB8::9"], 80, Target(("10.9.9.9", "2001:db8::9"), 80)),
         (["web"], None, Target(("10.0.0.1", "2001:db8::1"))),
+        (["web", "10.9.9.9", "elsewhere"], None, Target(("10.0.0.1", "2001:db8::1", "10.9.9.9"))),
         (["a"], None, Target(("10.0.0.2",), 81)),
         (["b"], 83, Target(("10.0.0.2",), 83)),
         (["b:82"], None, Target(("10.0.0.2",), 82)),
     ],
 )
 def test_addresses_and_names(servers, port, target):
-    assert target_io.read_target(servers, port) == target
+    assert target_io.join_targets(target_io.read_targets(servers, port)) == target
 
 
 @pytest.mark.parametrize(
     ("servers", "keys"),
-    [(["typo"], ["real_servers"]), (["twin"], ["refused"]), (["b"], ["refused"]), (["web", "a"], [])],
+    [(["typo"], ["real_servers"]), (["twin"], ["refused"]), (["b"], ["refused"]), (["web", "a"], ["refused"])],
 )
 def test_a_text_that_names_no_single_server(servers, keys):
     with pytest.raises(target_io.TargetError) as caught:
-        target_io.read_target(servers, None)
+        target_io.join_targets(target_io.read_targets(servers, None))
     assert list(caught.value.result) == ["msg", *keys]
 
 
 def test_a_silent_checker_is_a_failure_and_no_other_cluster(status):
     del status["checker"]
     with pytest.raises(target_io.TargetError) as caught:
-        target_io.read_target(["web"], None)
+        target_io.read_targets(["web"], None)
     assert list(caught.value.result) == ["msg"]

@@ -22,6 +22,9 @@ PRIVATE = {"LastRun.output", "Acquisition.output"}
 MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
 MASKED |= {"ProblemRow.cause", "Readiness.obstacle"}
 PUBLIC = {
+    "AskedBy": "user reason time",
+    "Signed": "asked_by",
+    "Election": "service server",
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
     "LastRun": "running remedy",
     "Tracked": "kind name state failing weight reverse yields priority_change fault unchecked",
@@ -49,14 +52,14 @@ PUBLIC = {
     "Pool": "name quorum hysteresis quorum_up weight_sum sorry_server label method scheduler backup_pool "
     "dns_pool key one_primary floor suspended ports traffic",
     "Service": "servers",
-    "Drain": "server maintenance deferred since deadline seconds_left connections clients sessions",
+    "Drain": "server maintenance deferred since deadline seconds_left connections clients sessions label",
     "RemovedServer": "service name connections sessions seconds_left cut_by",
     "Weight": "server weight",
     "Counters": "changes refused reconciles repaired checks not_made lateness",
     "Pipe": "path dropped",
     "SyncDaemon": "role interface id group port ttl maxlen",
     "Announced": "table withdrawn refused daemon routers addresses",
-    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced removed weights certificates",
+    "CheckerHost": "counters drains pipes refused sync_daemons kernel announced elections removed weights certificates",
     "CertificateRow": "service server expires_at",
     "TrackerPart": "certificates",
     "Checker": "services",

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
+from ...paths import AGENT_STATE, STICKY_MARKER
 from .. import model
 from ..model import effective
 
@@ -204,6 +205,8 @@ def persistent_clients_can_leave(context: RuleContext) -> None:
     """A persistent client continues to use a server with weight 0, unless a sysctl prevents that."""
     read_sysctl: Callable[[str], str | None] | None = getattr(context.exists, "setting", None)
     if effective.global_defs(context.document).sticky_drain:  # the agent takes a failed server out of the table
+        return
+    if context.exists and context.exists(f"{AGENT_STATE}/{STICKY_MARKER}"):  # the sysctl is off only for a drain
         return
     for server in context.document.virtual_servers:
         if read_sysctl is not None and keeps_persistent_clients(server, context.document):
