@@ -215,7 +215,8 @@ def check_floor(
         rows = [row._replace(weight=row.weight or 1) if row.destination in ready else row for row in rows]
     planned = plan.drain(rows, plan.matching_rows(rows, target), record, module.params["floor"])
     if planned.refused:
-        module.fail_json(msg="\n".join(planned.refused), refused=True)
+        cause = ["too few of the servers that are to take over work"] if module.params["replacement"] else []
+        module.fail_json(msg="\n".join([*cause, *planned.refused]), refused=True)
     return planned
 
 

@@ -71,11 +71,11 @@ def test_a_refused_drain_names_the_field_and_its_form(fields, message) -> None:
         ({"command": "end", "name": "VI_1"}, "unknown key 'name'; this command takes: names, seconds"),
         (
             {"command": "drain", "server": "192.0.2.1", "port": 80},
-            "unknown key 'port'; this command takes: server, deadline, floor, dry_run",
+            "unknown key 'port'; this command takes: server, deadline, sticky, floor, dry_run",
         ),
         (
             {"command": "undrain", "sever": "192.0.2.1"},
-            "unknown key 'sever'; this command takes: server, deadline, floor, dry_run",
+            "unknown key 'sever'; this command takes: server, deadline, sticky, floor, dry_run",
         ),
         (
             {"command": "weight", "server": "192.0.2.1", "weight": 5, "dryrun": True},
