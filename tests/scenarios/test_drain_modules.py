@@ -79,7 +79,9 @@ def test_a_wait_ends_when_somebody_undoes_the_drain(site, run, monkeypatch):
     assert "somebody has returned" in run(real_server_state, server=[R1])["msg"]
 
 
-def test_weights_for_a_group_name_the_scheduler_for_a_canary(site, run):
+def test_weights_for_a_group_name_the_scheduler_for_a_canary(site, run, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(real_server_weight.AnsibleModule, "warn", lambda _module, text: warnings.append(text))
     result = run(real_server_weight, server=[R1, R2], weight=10)
     assert (result["known"], site.read()) == ([R1, R2], {R1: 10, R2: 10, R3: 0})
-    assert "lvs_sched wrr" in json.dumps(result["warnings"])
+    assert "lvs_sched wrr" in warnings[0]

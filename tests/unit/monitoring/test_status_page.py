@@ -252,3 +252,10 @@ def test_an_election_and_a_missing_weight_are_said_in_plain_words():
     assert "no director preempts its priority 9" in text
     assert "down timer expired" not in text
     assert "none (set to 1)" in text
+
+
+def test_the_user_and_reason_of_a_drain_are_text():
+    asked_by = {"user": "alice", "reason": HOSTILE, "time": 0.0}
+    page = Page(make_status(drains=[{"server": "192.0.2.1", "asked_by": asked_by}]))
+    assert "by alice at 1970-01-01 00:00 UTC: \"'></title></script><img" in page.text
+    assert "onerror" not in page.names

@@ -216,3 +216,9 @@ def test_the_names_of_the_file(simulate, service, server) -> None:
     lines = simulate(text + SIX, "--virtual-server", service, "--event", f"drain={server}").out.splitlines()
     assert lines[0] == f"shop [192.0.2.1]:tcp:80  mh  drain={server}"
     assert "r3" in lines[1].split()
+
+
+@pytest.mark.parametrize(("scheduler", "weight", "count"), [("wlc", 19, 1), ("wlc", 1, 0), ("wrr", 19, 0)])
+def test_a_canary_is_promised_no_share_by_a_scheduler_that_counts_connections(simulate, scheduler, weight, count):
+    text = WEB.replace("lvs_sched mh", f"lvs_sched {scheduler}")
+    assert simulate(text, "--event", f"weight=10.0.0.1,{weight}").out.count("lvs_sched wrr gives") == count
