@@ -46,6 +46,12 @@ class Signature(NamedTuple):
             row["asked_by"] = {"user": self.user, "reason": self.reason, "time": self.time}
         return row
 
+    def describe(self) -> str:
+        """Return `by USER at TIME: REASON`, or '' if nothing is known."""
+        when = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(self.time))
+        reason = f": {self.reason}" if self.reason else ""
+        return "" if self.is_empty else f"by {self.user or 'somebody'} at {when}{reason}"
+
 
 UNSIGNED = Signature()
 
@@ -77,12 +83,9 @@ def load(row: Any) -> Signature:
 
 
 def describe(signed: Signed) -> str:
-    """Return `by USER at TIME: REASON` for a row of the status, or '' if nothing is known."""
+    """Describe the signature in a row of the status."""
     row = signed.get("asked_by")
-    if not row:
-        return ""
-    when = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(row["time"]))
-    return f"by {row['user'] or 'somebody'} at {when}" + (f": {row['reason']}" if row["reason"] else "")
+    return Signature(row["user"], row["reason"], row["time"]).describe() if row else ""
 
 
 def find_user() -> str:

@@ -215,3 +215,12 @@ def test_every_director_knows_who_has_drained_and_why_also_after_a_restart(start
         checker = director.peek("checker")
         askers = [row["asked_by"] for row in (*checker["drains"], *checker["weights"])]
         assert [(each["user"], each["reason"]) for each in askers] == [("alice", "100%s"), ("bob", "")]
+
+
+def test_a_standby_names_its_user_also_after_its_process_has_died(start):
+    cluster = start()
+    d1 = cluster.machines["d1"]
+    assert d1.request("standby", user="alice", reason="fan")["ok"]
+    cluster.nodes["d1"].kill("vrrp")
+    wait(cluster)
+    assert d1.peek("vrrp")["mastership"]["V"]["asked_by"]["reason"] == "fan"

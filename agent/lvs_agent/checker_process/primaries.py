@@ -152,11 +152,10 @@ class Primaries:
 
     def list_chosen(self) -> list[status_types.Election]:
         """Return the primaries that an operator has elected."""
-        return [
-            signature.add_to({"service": name, "server": self.elections[name].primary})
-            for name, signature in self._chosen.items()
-            if name in self.elections
+        rows: list[status_types.Election] = [
+            {"service": name, "server": one.primary} for name, one in self.elections.items() if name in self._chosen
         ]
+        return [self._chosen[row["service"]].add_to(row) for row in rows]
 
     def elect(self, service: Service, chosen: str = "") -> str:
         """Hold the election of one service, and return its primary or "". chosen: by an operator."""

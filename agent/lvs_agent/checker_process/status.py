@@ -97,10 +97,8 @@ def report(
 
 def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> list[Weight]:
     """Return the rows of the run-time weights."""
-    return [
-        signatures.get(target, UNSIGNED).add_to({"server": format_target(target), "weight": weight})
-        for target, weight in weights.items()
-    ]
+    rows: list[Weight] = [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
+    return [signatures.get(target, UNSIGNED).add_to(row) for target, row in zip(weights, rows)]
 
 
 def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:

@@ -191,12 +191,11 @@ class Mastership:
     def status(self) -> dict[str, Request]:
         """JSON-able."""
         now = self.loop.now()
-        return {
-            name: self._signatures.get(name, UNSIGNED).add_to(
-                {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
-            )
+        rows: dict[str, Request] = {
+            name: {"asked": kind, "seconds_left": round(until - now, 3) if math.isfinite(until) else None}
             for name, (kind, until) in self.mastership_requests.items()
         }
+        return {name: self._signatures.get(name, UNSIGNED).add_to(row) for name, row in rows.items()}
 
     def _refuse_worse_master(self, kind: str, name: str) -> str:
         if kind == "takeover":

@@ -12,7 +12,7 @@ from typing import Any
 from ..director_files.original_state import File, Service
 from ..host import settings
 from ..paths import REVISION_FILE
-from ..signature import UNSIGNED, Signature, describe
+from ..signature import UNSIGNED, Signature
 from ..signature import load as load_signature
 from .standing import Entry, Router, dump_routers, load_routers
 
@@ -54,7 +54,7 @@ class Revision:
     def entry(self) -> Entry:
         """What the controller needs to know of it."""
         runs = bool(self.engine and self.data)
-        engine, asker = self.engine or "", describe(self.signature.add_to({}))
+        engine, asker = self.engine or "", self.signature.describe()
         return Entry(self.id, self.created, runs, self.routers, self.real_servers, engine, self.is_rejected, asker)
 
     def with_data(self, data: bytes) -> Revision:
