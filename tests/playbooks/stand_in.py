@@ -4,7 +4,7 @@
 
 A host's state is a JSON file in `stand_in_folder`, and each call is a line in the file `calls` there. The host variable
 `stand_in_fault` is dead, broken, breaks-when-settled, rejects, harms, fails-requests, is-needed, serves-again,
-cannot-move, cuts, locked, refuses-drains or fails-checks.
+cannot-move, cuts, displaced, locked, refuses-drains or fails-checks.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class ActionModule(ActionBase):
             verdict = {} if args.get("step") == "text" else self.judge(args)
             return ending.show_result(verdict, args["show"], is_required=False) if "show" in args else verdict
         if name == "play_lock":
-            is_refused = self.fault == "locked" and args["state"] == "locked"
+            is_refused = (self.fault, args["state"]) in (("locked", "locked"), ("displaced", "resumed"))
             return {"failed": is_refused, "msg": f"{self.host}: {args['state']}"}
         if self.fault == "dead":
             return {"unreachable": True, "msg": "no route to host"}

@@ -304,6 +304,15 @@ def test_the_play_waits_for_a_server_that_has_left_the_inventory(site, oldest):
     assert "a1: cut 3 connections of the removed server 192.0.2.5:80" in " ".join(site.output.split())
 
 
+def test_a_play_that_a_rollback_has_displaced_takes_no_settings_from_a_server(site):
+    site.set("a", servers=["r2"])
+    site.set("a1", stand_in_fault="cuts")
+    site.set("a2", stand_in_fault="displaced")
+    assert site.play("site") == 2
+    assert "a2: resumed" in site.output
+    assert site.list_vips()[0] == ["80"]
+
+
 def test_the_firewall_closes_for_a_removed_nat_server_after_the_wait(site):
     service = {**CONFIGURATION["virtual_servers"][0], "lvs_method": "NAT", "snat": True, "drain_timeout": 9}
     site.set("a", lvs_cluster={**CONFIGURATION, "virtual_servers": [service]}, servers=["r1"])
