@@ -50,7 +50,7 @@ def await_status(director):
 
 def test_a_weight_survives_a_reload_and_a_start_with_a_prepared_table(director):
     await_status(director)
-    assert director.agent("weight", "10.0.0.1", "7") == "10.0.0.1  weight 7\n"
+    assert director.agent("weight", "10.0.0.1", "7").startswith("10.0.0.1  weight 7  by ")
     expected = {"10.0.0.1:80": 7, "10.0.0.2:80": 1}
     assert weights(director) == expected
     assert director.agent("diff", director.conf) == "nothing would change\n"
@@ -66,7 +66,7 @@ def test_a_weight_survives_a_reload_and_a_start_with_a_prepared_table(director):
 
 def test_a_reset_gives_the_weight_of_the_file(director):
     await_status(director)
-    assert director.status()["weights"] == [{"server": "10.0.0.1", "weight": 7}]
+    assert [(row["server"], row["weight"]) for row in director.status()["weights"]] == [("10.0.0.1", 7)]
     assert director.agent("weight", "--reset", "10.0.0.1") == "lvs-agent: 10.0.0.1 has its configured weight\n"
     assert weights(director) == {"10.0.0.1:80": 2, "10.0.0.2:80": 2}
 

@@ -67,8 +67,12 @@ def answers(cluster):
     return sorted(done.stdout.split()) if done.returncode == 0 else []
 
 
+def drop_users(text):
+    return "".join(f"{line.partition('  by ')[0]}\n" for line in text.splitlines())
+
+
 def weights(cluster):
-    return [cluster.ssh(name, "lvs-agent weight").stdout for name in ("d1", "d2")]
+    return [drop_users(cluster.ssh(name, "lvs-agent weight").stdout) for name in ("d1", "d2")]
 
 
 def test_the_primary_servers_serve(cluster, user):
@@ -114,7 +118,7 @@ def test_a_play_can_make_a_serving_server_a_backup_server(cluster, user):
 def test_a_weight_is_reset(cluster, user):
     user.type(*typed(WEIGHTS, "weight_reset"))
     assert weights(cluster) == [""] * 2
-    outputs = [cluster.ssh("d1", line).stdout for line in typed(WEIGHTS, "lvs-agent weight")]
+    outputs = [drop_users(cluster.ssh("d1", line).stdout) for line in typed(WEIGHTS, "lvs-agent weight")]
     assert outputs == ["192.0.2.11  weight 5\n"] * 2 + [""]
 
 

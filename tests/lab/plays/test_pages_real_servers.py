@@ -110,4 +110,4 @@ def test_ansible_runner_plays_the_site_and_keeps_its_events(user):
 def test_a_stopped_director_does_not_block_a_weight(cluster, user):
     cluster.ssh("d2", "systemctl stop lvs-agent")
     assert "no engine runs" in user.type(f"! {typed('deploys#change-a-weight', 'weight_value')[0]}")
-    assert cluster.ssh("d1", "lvs-agent weight").stdout == "192.168.140.137  weight 5\n"
+    assert cluster.ssh("d1", "lvs-agent weight").stdout.startswith("192.168.140.137  weight 5  by ")

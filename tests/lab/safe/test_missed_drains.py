@@ -65,4 +65,4 @@ def test_an_undrain_that_one_director_has_missed_wins_at_the_next_play(site):
     site.cluster.ssh("d2", "lvs-agent undrain 192.168.140.137")
     play(site, "weight", weight_server="r2", weight_value=5)
     assert list_drained(site) == [[], []]
-    assert [text.split() for text in site.run("lvs-agent weight")] == [["192.168.140.139", "weight", "5"]] * 2
+    assert [text.split()[:4] for text in site.run("lvs-agent weight")] == [["192.168.140.139", "weight", "5", "by"]] * 2
