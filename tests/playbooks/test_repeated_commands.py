@@ -25,6 +25,7 @@ SERVER = "10.0.0.1"
 def test_a_repeated_command_is_recorded_and_is_no_change(monkeypatch, state, drains, expected, check_mode):
     def ask_agent(command, **fields):
         if fields.pop("server", None) == SERVER and "dry_run" not in fields:
+            assert (fields.pop("user"), fields.pop("reason"), fields.pop("sticky", None)) == ("alice", None, None)
             sent.append((command, fields))
         return {"ok": True}
 
@@ -34,7 +35,7 @@ def test_a_repeated_command_is_recorded_and_is_no_change(monkeypatch, state, dra
     monkeypatch.setattr(real_server_state, "table", list)
     monkeypatch.setattr(plan, "places_of_agent", lambda _status: [(None, f"{SERVER}:80")])
     module = SimpleNamespace(params={"state": state, "floor": 1}, check_mode=check_mode)
-    module.params.update(user=None, reason=None, sticky_timeout=0, replacement=[])
+    module.params.update(user="alice", reason=None, sticky_timeout=0, replacement=[])
     named = real_server_state.Named({}, plan.Target(()))
     assert not real_server_state.by_agent(module, plan.Target((SERVER,)), drains, named)["changed"]
     assert sent == ([] if check_mode else [expected])
