@@ -38,7 +38,7 @@ def site(tmp_path_factory):
             cluster.ssh(name, f"systemd-run python3 /root/held.py serve 0.0.0.0 {PORT}")
         site = Site(cluster, lvs_strict=True)
         site.change(lvs_cluster=describe("d1", "d2"))
-        site.wait_for_holder("d1")
+        becomes(site.holders, ["d1"])
         yield site
     finally:
         cluster.down()
