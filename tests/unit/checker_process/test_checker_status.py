@@ -58,7 +58,7 @@ def checker(last, drains=None, failed=False):
         table=SimpleNamespace(
             counters={"changes": 1, "refused": 0, "reconciles": 0, "repaired": 0}, refused=(), access_error=""
         ),
-        checks=SimpleNamespace(presence=None),
+        checks=SimpleNamespace(presence=None, primaries=SimpleNamespace(list_chosen=list)),
         dns=SimpleNamespace(status=dict),
         pools=SimpleNamespace(history=History(), notices=SimpleNamespace(notifier=silent), loads=silent),
         drains=SimpleNamespace(status=list),
