@@ -29,6 +29,8 @@ class Event:
     fields: tuple[str, ...]
     names: tuple[tuple[str, str], ...] = field(default=(), compare=False)
     """Further journal fields, from `add_names` and `add_signature`."""
+    signed: str = field(default="", compare=False)
+    """The end of its text that names a user and a reason."""
 
     def __str__(self) -> str:
         """The format string, which `logging` gets from str()."""
@@ -54,7 +56,7 @@ class Event:
         user, reason, _time = signature
         suffix = (f" by {user}" if user else "") + (f": {reason}" if reason else "")
         names = tuple((key, text) for key, text in (("user", user), ("reason", reason)) if text)
-        return replace(self, line=self.line + suffix.replace("%", "%%"), names=(*self.names, *names))
+        return replace(self, line=self.line + suffix.replace("%", "%%"), names=(*self.names, *names), signed=suffix)
 
 
 def _event(name: str, identifier: str, line: str, fields: str) -> Event:

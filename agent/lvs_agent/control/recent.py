@@ -39,7 +39,7 @@ class Recent(logging.Handler):
             return
         if event != events.CHECK or "succeeded" not in (record.args or ()):
             try:
-                self.entries.append(Entry(record.created, event.name, record.getMessage()))
+                self.entries.append(Entry(record.created, event.name, record.getMessage().removesuffix(event.signed)))
             except (TypeError, ValueError):  # a wrong format must not stop a director
                 self.handleError(record)
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status as the HTTP listener may show it: without secrets, and without text that may hold unknown ones. Pure.
 
-Left out are the output of scripts, the query of a URL, and the quoted text of a refused file. What a server answers to
-a check is shown with the configuration's secrets masked, because a server may repeat a login.
+Left out are the output of scripts, the query of a URL, the quoted text of a refused file, and who gave a command and
+why. What a server answers to a check is shown with the configuration's secrets masked, because it may repeat a login.
 """
 
 from __future__ import annotations
@@ -90,6 +90,17 @@ def mask_tracked(status: Status, secrets: Iterable[str]) -> None:
             each["last"], each["output"] = mask(each["last"]), mask(each["output"])
 
 
+def _remove_signatures(part: object) -> None:
+    if isinstance(part, dict):
+        part.pop("asked_by", None)
+        for key, inner in part.items():
+            if key != "services":  # they are most of a large status, and have no signature
+                _remove_signatures(inner)
+    elif isinstance(part, list):
+        for inner in part:
+            _remove_signatures(inner)
+
+
 def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable[str], known_since: float = 0) -> None:
     """Change a status in place, and add the key `events`.
 
@@ -97,6 +108,7 @@ def make_public(status: PublicStatus, events: Iterable[Entry], secrets: Iterable
     """
     mask, derived = make_mask(secrets), set(problems.collect(status))
     reported = [each for each in split_status_rows(status.get("problems", ())) if each not in derived]
+    _remove_signatures(status)
     places = (_PLACE_AND_CODE.match(finding) for finding in status["config"]["last_refusal"])
     status["config"]["last_refusal"] = [place[0] if place else "the file cannot be read" for place in places]
     results: list[LastRun] = [each for instance in read_instances(status).values() for each in instance["tracked"]]

@@ -18,12 +18,10 @@ from lvs_agent.control.recent import Entry
 from lvs_agent.monitoring import problems
 from lvs_agent.monitoring.public_status import make_public
 
-PRIVATE = {"LastRun.output", "Acquisition.output"}
+PRIVATE = {"LastRun.output", "Acquisition.output", "Signed.asked_by", "AskedBy.user", "AskedBy.reason", "AskedBy.time"}
 MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
 MASKED |= {"ProblemRow.cause", "Readiness.obstacle"}
 PUBLIC = {
-    "AskedBy": "user reason time",
-    "Signed": "asked_by",
     "Election": "service server",
     "Config": "file config_id sha256 revision loaded_at warnings reloads",
     "LastRun": "running remedy",
@@ -127,6 +125,7 @@ def served():
     }
     partner = {"answers": True, "same_services": True, "host": "", "state": "FAULT", "obstacle": SECRET}
     partner.update(can_take_over=False, returning=False)
+    signed = [{"server": "a", "weight": 1, "asked_by": {"user": SECRET, "reason": SECRET, "time": 1.0}}]
     status = {
         "time": 9.0,
         "config": {"file": "a.conf", "loaded_at": 1.0, "last_refusal": [f"a.conf:1:1: error[x]: {SECRET}"]},
@@ -135,6 +134,7 @@ def served():
         "peers": {"here": {"obstacle": SECRET}, "directors": {"d2": partner}},
         "checker": {
             "kernel": "ok",
+            "weights": signed,
             "services": [{"name": "web", "quorum_up": True, "sorry_server": None, "servers": [real]}],
         },
     }
@@ -149,6 +149,8 @@ def served():
         "Failure": [real["last_failure"]],
         "Event": status["events"],
         "Config": [status["config"]],
+        "Signed": signed,
+        "AskedBy": [row.get("asked_by", {}) for row in signed],
         "ProblemRow": status["problems"],
     }
 

@@ -10,6 +10,7 @@ from html.parser import HTMLParser
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 from lvs_agent.control import events, recent
 from lvs_agent.monitoring import mastership_probe, problems, public_status
@@ -254,8 +255,9 @@ def test_an_election_and_a_missing_weight_are_said_in_plain_words():
     assert "none (set to 1)" in text
 
 
-def test_the_user_and_reason_of_a_drain_are_text():
-    asked_by = {"user": "alice", "reason": HOSTILE, "time": 0.0}
-    page = Page(make_status(drains=[{"server": "192.0.2.1", "asked_by": asked_by}]))
-    assert "by alice at 1970-01-01 00:00 UTC: \"'></title></script><img" in page.text
-    assert "onerror" not in page.names
+def test_an_event_of_the_page_names_no_user_and_no_reason(caplog, monkeypatch):
+    caplog.set_level(logging.INFO)
+    monkeypatch.setattr(logging.getLogger(), "handlers", [])
+    kept = recent.keep_events()
+    logging.getLogger("checker").info(events.DRAIN.add_signature(Signature("alice", "100% secret")), "r1", "drained")
+    assert [each.text for each in kept.entries] == ["r1: drained, as asked"]

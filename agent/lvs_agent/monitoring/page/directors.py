@@ -7,8 +7,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils import signature
-
 from ..status_parts import read_announced, read_directors, read_vip_states
 from ..status_words import (
     BAD,
@@ -29,7 +27,6 @@ if TYPE_CHECKING:
         Instance,
         Readiness,
         Share,
-        Signed,
         Status,
         Tracked,
         Vrrp,
@@ -67,19 +64,6 @@ def render(status: Status) -> Iterator[Html]:
     announced = read_announced(status)
     if announced:
         yield section("announced", "Routes", _sort_table((("Name", "name"), ("Kind", "text")), _list_routes(announced)))
-    if commands := _list_commands(status):
-        yield section("commands", "Commands in force", _sort_table((("Server", "name"), ("Asked", "text")), commands))
-
-
-def _list_commands(status: Status) -> list[Row]:
-    """List the drains, weights and elections whose user or reason is known."""
-    checker = status.get("checker")
-    if not checker:
-        return []
-    commands: list[tuple[str, str, Signed]] = [("drained", row["server"], row) for row in checker.get("drains", ())]
-    commands += [(f"weight {row['weight']}", row["server"], row) for row in checker.get("weights", ())]
-    commands += [("elected", row["server"], row) for row in checker.get("elections", ())]
-    return [(State(word, DOUBT), [name, signature.describe(row)]) for word, name, row in commands if "asked_by" in row]
 
 
 def render_unknown(name: str, heading: str, process: str) -> Html:
