@@ -42,6 +42,7 @@ SHARED_FILES = (
     "check_name.py",
     "certificate.py",
     "server_reason.py",
+    "signature.py",
     "programs_io.py",
     "quoting.py",
     "text.py",
