@@ -11,6 +11,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.paths import (
     PID_FILE,
     REVISION_FILE,
     SEARCH_PATH,
+    STICKY_MARKER,
     SYSTEM_SEARCH_PATH,
 )
 
@@ -23,6 +24,7 @@ __all__ = [
     "REVISION_FILE",
     "RUN",
     "SEARCH_PATH",
+    "STICKY_MARKER",
     "SYSTEM_SEARCH_PATH",
 ]
 

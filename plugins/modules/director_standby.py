@@ -255,7 +255,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     asker = {signature.USER_VARIABLE: module.params["user"], signature.REASON_VARIABLE: module.params["reason"]}
-    module.run_command_environ_update = {**C_LOCALE, **{name: text for name, text in asker.items() if text}}
+    module.run_command_environ_update = C_LOCALE | {name: text for name, text in asker.items() if text}
     if refusal := describe_old_agent():
         module.fail_json(msg=refusal)
     state, status = module.params["state"], read_status()

@@ -139,7 +139,9 @@ class Checker:
         self.weights: requested.Overrides = {}
         """The ledger's run-time weights."""
         self.weight_signatures: Mapping[Target, Signature] = {}
-        self.sticky = StickyDrains(self)
+        self.sticky = StickyDrains(
+            loop, self.table, self.pools, self.writer, drains=self.drains, local_node=self.settings.local_node
+        )
         self.pings_file: StateFile[set[str]] | None = None
         self.state_folder = ""
         self.process = plan_process.Process()

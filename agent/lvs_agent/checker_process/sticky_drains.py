@@ -15,7 +15,12 @@ from ..plan.checks import destination_in
 from ..pool.sticky import Holder, Method, choose_method
 
 if TYPE_CHECKING:
-    from .checker import Checker
+    from ..loop import Loop
+    from .drains import Drains
+    from .kernel_table_io import KernelTable
+    from .local_node import LocalNode
+    from .pools import Pools
+    from .table_writer import TableWriter
 
 REVIEW_INTERVAL = 0.5
 """Seconds. For so long, the sticky clients of a server that fails during such a drain still come to that server."""
@@ -24,34 +29,45 @@ REVIEW_INTERVAL = 0.5
 class StickyDrains:
     """Does nothing on a host whose sticky clients never leave a server of weight 0, as with `sticky_drain`."""
 
-    def __init__(self, checker: Checker) -> None:
-        self._checker = checker
+    def __init__(
+        self,
+        loop: Loop,
+        table: KernelTable,
+        pools: Pools,
+        writer: TableWriter,
+        *,
+        drains: Drains,
+        local_node: LocalNode,
+    ) -> None:
+        self._loop, self._table, self._pools, self._writer = loop, table, pools, writer
+        self._drains, self._local_node = drains, local_node
         self.expiry = TemplateExpiry("", None)
 
     def review(self, _now: float = 0.0) -> None:
         """Follow the drains and the kernel's table. Call it before a new drain gives a server the weight 0."""
-        checker, drains = self._checker, self._checker.drains.list_sticky()
-        checker.loop.wake(self, checker.loop.now() + REVIEW_INTERVAL if drains else None, self.review)
+        drains = self._drains.list_sticky()
+        self._loop.wake(self, self._loop.now() + REVIEW_INTERVAL if drains else None, self.review)
         holders = list(self._list_holders(drains)) if drains else []
         method = Method()
         if holders and self.expiry.is_usually_on():
-            method = choose_method(holders, may_switch=not checker.settings.local_node.has_foreign_services)
+            method = choose_method(holders, may_switch=not self._local_node.has_foreign_services)
         if not method.expires and not self.expiry.suspend():
             method = choose_method(holders, may_switch=False)
-        if set(method.limited) != set(checker.writer.sticky):
-            checker.writer.sticky = method.limited
-            checker.writer.write_all()
+        if set(method.limited) != set(self._writer.sticky):
+            self._writer.sticky = method.limited
+            self._writer.write_all()
         if method.expires:
             self.expiry.restore()
 
     def _list_holders(self, drains: list[Key]) -> Iterator[Holder]:
-        checker = self._checker
-        services = {place.key: one for one in checker.plan.services.values() for place in one.services if place.timeout}
-        for stats in (checker.table.read_stats(services) or ()) if services else ():
+        services = {
+            place.key: one for one in self._pools.plan.services.values() for place in one.services if place.timeout
+        }
+        for stats in (self._table.read_stats(services) or ()) if services else ():
             place, service = stats.service.key, services[stats.service.key]
             names = {destination_in(service, place, name).key: name for name in service.real_servers}
-            states = checker.states[service.name].server_states
-            broken = checker.writer.broken_paths.get(place, ())
+            states = self._pools.states[service.name].server_states
+            broken = self._writer.broken_paths.get(place, ())
             for row in (row for row in stats.destinations if row.persistent):
                 name = names.get(row.destination.key, "")
                 is_working = name in states and not states[name].failed and name not in broken

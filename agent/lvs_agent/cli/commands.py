@@ -42,9 +42,9 @@ GROUPS: dict[str, dict[str, Command]] = {
     },
     "Maintenance of a real server (backend)": {
         "drain": Command(
-            "cli.operate", "drain", "[SERVER]", "send it no new connections, or list drained servers.", shared=True
+            "cli.drain_io", "drain", "[SERVER]", "send it no new connections, or list drained servers.", shared=True
         ),
-        "undrain": Command("cli.operate", "drain", "SERVER", "send it new connections again.", shared=True),
+        "undrain": Command("cli.drain_io", "drain", "SERVER", "send it new connections again.", shared=True),
         "weight": Command("cli.weight", "main", "[SERVER N]", "override its weight until --reset."),
         "elect": Command("cli.elect", "main", "SERVER", "make it the primary, if the databases do not tell."),
     },

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
+    from ..signature import Signature
 
 
 @dataclass(frozen=True)

@@ -18,8 +18,7 @@ import zlib
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils import signature
-
+from .. import signature
 from ..paths import AGENT_STATE
 from ..problem import Finding, make_finding
 from ..state_file_io import StateFile, list_damage

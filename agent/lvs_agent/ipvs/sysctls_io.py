@@ -8,8 +8,7 @@ import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.lvs.cluster.plugins.module_utils.paths import STICKY_MARKER
-
+from ..paths import STICKY_MARKER
 from ..system.namespaces_io import inside
 
 SYNC_SOCKET_SIZE = 16 << 20

@@ -47,7 +47,7 @@ def agent(tmp_path):
             os.setsid()
             os.environ["TMPDIR"] = str(tmp_path)  # where keepalived's dumps go
             document = model.Document(virtual_servers=("VS",))
-            config = SimpleNamespace(document=document, errors=False, rendered=[], sha256="0")
+            config = SimpleNamespace(document=document, errors=False, rendered=[], sha256="0", inputs={}, patterns=())
             files = {"socket_path": str(tmp_path / "s"), "status_file": str(tmp_path / "status")}
             options = Options(file="x", pid_file=str(tmp_path / "pid"), **files, **words)
             callbacks = Callbacks((ChildKind("checker", body, lambda *_: True),), lambda *_: None, lambda _document: [])
