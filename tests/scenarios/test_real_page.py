@@ -38,7 +38,7 @@ def list_critical(host):
     return [row["code"] for row in host.read_status()["problems"] if row["severity"] == "critical"]
 
 
-@pytest.mark.parametrize(("status", "limit"), [(503, 15), (404, 15), (403, 15), (SILENCE, 52)])
+@pytest.mark.parametrize(("status", "limit"), [(503, 6), (404, 6), (403, 6), (SILENCE, 32)])
 def test_the_vip_leaves_a_host_whose_named_page_fails(status, limit):
     with start(NAMED) as (site, master, backup):
         master.page_status = status
@@ -72,7 +72,7 @@ def test_a_backup_replaces_a_master_that_hangs_whatever_its_front_page_says(stat
         assert site.await_holder(backup) < 4.75
 
 
-@pytest.mark.parametrize("seconds", [9, 11, 12, 13, 14, 15, 30])
+@pytest.mark.parametrize("seconds", [2.5, 3.5, 4, 4.5, 5, 5.5, 15])
 def test_a_named_page_that_fails_on_all_hosts_moves_nothing(seconds):
     with start(NAMED) as (site, master, backup):
         master.page_status = backup.page_status = 503
@@ -111,9 +111,9 @@ def test_a_new_tracker_moves_nothing_while_the_page_fails_on_all_hosts(seconds):
         (HEALTH, HANGS, 200, False, (True, True, 0)),
         (HEALTH, DEAD, 200, False, (True, False, 0)),
         (SCRIPT, ERRORS, 200, False, (True, False, 1)),
-        (NAMED, PASSES, 404, False, (True, False, 2)),
+        (NAMED, PASSES, 404, False, (True, False, 1)),
         (HEALTH, ERRORS, 503, True, (False, False, 0)),
-        (NAMED, PASSES, 503, True, (False, False, 2)),
+        (NAMED, PASSES, 503, True, (False, False, 1)),
     ],
 )
 def test_a_former_master_knows_how_it_fails(monkeypatch, track, application, page_status, is_standby, expected):

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from ..checks.runner_io import Check
     from ..checks.scheduler import Schedule
 
-PAGE_INTERVAL, PAGE_FALL = 2.0, 6
+PAGE_INTERVAL, PAGE_FALL = 1.0, 4
 """Seconds between two requests for the page of `probe`, and the failures in a row that count. A real page costs more
 than a health page, and has sporadic errors."""
 

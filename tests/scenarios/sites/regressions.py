@@ -27,6 +27,7 @@ REGRESSIONS = {
     "keep-alive clients of a failing proxy": _make(
         Site(features=("front_closes", "deep_health")), Fault(2, "lose_backend", 16)
     ),
+    "a proxy with a `probe` loses its backends": _make(Site(FLOATING, "probe"), Fault(1, "lose_backend", 20)),
     "keep-alive clients of a failing real server": _make(Site(BALANCED), Fault(5.08, "fail_all_pages", 70), seed=89),
     "a full proxy that is bound to the VIP": _make(Site(features=("bound",)), Fault(5.44, "fill_up", 15), seed=118),
     "the backend of proxies that are bound to the VIP": _make(

@@ -66,7 +66,7 @@ def test_the_manual_shows_the_present_sentences_on_one_screen(given, shown):
         (None, f"{PROXY}, advert_int: 2", "takes the VIP after about 6.5 s", "A link that is back"),
         (None, "track: {path: /health, yield_after: 8}", "Errors count after 8 s, and a hang after about 8 s", "3 s,"),
         (None, "track: {path: /health, fail_open: false}", "If all hosts fail, none has the VIP", "finishes"),
-        (None, "track: {path: /health, probe: {path: /cart}}", "GET /cart every 2 s", "other pages"),
+        (None, "track: {path: /health, probe: {path: /cart}}", "GET /cart every 1 s", "other pages"),
         (None, "track: haproxy", "misses an application that gives errors or hangs", "GET"),
         (None, f"{PROXY}, preempt_delay: 60", "d1 recovers, it takes the VIP back after 60 s", "stays there"),
         (None, f"{PROXY}, finish_timeout: 30", "resets them after 30 s", "300 s"),
