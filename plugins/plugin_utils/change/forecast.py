@@ -168,7 +168,8 @@ def review(forecast: Forecast, before: Reports | None, after: Reports, differenc
         return []
     vips: dict[str, list[str]] = {}
     for vip, stations in forecast.stations.items():
-        for text in _review_vip(vip, stations, after if before is None else before, after, breaks=forecast.breaks):
+        breaks = any(notice.breaks and vip in notice.vips for notice in forecast.notices)
+        for text in _review_vip(vip, stations, after if before is None else before, after, breaks=breaks):
             vips.setdefault(text, []).append(vip)
     lines = [text.replace("{}", f"VIP {list_names(names)}", 1) for text, names in vips.items()]
     if not lines and not differences:

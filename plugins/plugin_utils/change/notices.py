@@ -23,10 +23,14 @@ if TYPE_CHECKING:
 
 
 class Notice(NamedTuple):
-    """A sentence, or the part of one that says what becomes of connections. breaks: some end against their will."""
+    """A sentence, or the part of one that says what becomes of connections.
+
+    breaks: some end against their will. vips: those whose way it describes.
+    """
 
     text: str
     breaks: bool = False
+    vips: Collection[str] = ()
 
 
 _GO_ON, _BREAK = Notice("will go on"), Notice("will break", breaks=True)
@@ -100,7 +104,7 @@ def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
     if not breaks and all(move.cause is Cause.RESTART for move in route.moves):
         return None
     head = f"{'VIP' if len(vips) == 1 else 'VIPs'} {list_names(vips)} will {_describe_way(route)}"
-    return Notice("; ".join([head, *(part.text for part in parts)]), breaks)
+    return Notice("; ".join([head, *(part.text for part in parts)]), breaks, vips)
 
 
 def _describe_way(route: Route) -> str:

@@ -316,6 +316,14 @@ def test_the_summary_marks_a_difference(moves, d1, d2, line):
     assert forecast.review_change(cluster)[-1].strip() == line
 
 
+@pytest.mark.parametrize(("new", "mark"), [(pair(RESET), "NOT AS FORECAST: "), (swapped(RESET), "")])
+def test_a_reset_is_foreseen_only_by_the_forecast_for_its_own_vip(new, mark):
+    cluster = make_cluster(pair(RESET, service(head="192.0.2.81 80")), new)
+    assert forecast.predict_change(cluster).breaks
+    cluster = alter(alter(cluster, "d1", last_report={**IDLE, **SILENCE}), "d2", last_report=HOLDS)
+    assert forecast.review_change(cluster)[-1].startswith(f"  {mark}d1 has reset 3 connections")
+
+
 def test_a_drain_counts_the_connections_of_the_master():
     results = [{"changed": True, "active": 7}, {"changed": True, "active": 6}, {"real_servers": []}]
     lines = forecast.predict_drain("r1", "drained", results).format()
