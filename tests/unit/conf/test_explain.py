@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, explain, read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.explain import advice, convert, description
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
 
 from .examples import expand_placeholders
 from .rule_codes import FOLDER
@@ -39,7 +40,7 @@ class FakeMachine(Machine):
     """A host of which a script's name tells what it is."""
 
     def __call__(self, path):
-        return "nonexistent" not in path
+        return "nonexistent" not in path and not path.startswith(AGENT_STATE)
 
     def has(self, _program):
         return False
