@@ -134,6 +134,8 @@ def _are_linked(move: Move) -> bool:
 
 def _judge_local(move: Move, vip: str) -> Notice:
     """Say what becomes of the connections to the old master's own programs."""
+    if not move.target:  # only the next master can send the resets
+        return _BREAK
     router = move.giver.find_router(vip)
     keywords = router["keywords"] if router and move.giver.engine == "agent" else {}
     if keywords.get("reset_connections") or keywords.get("run"):

@@ -125,6 +125,7 @@ CHANGES = {
     ),
     "the old file decides": (pair(), swapped(FINISH), [f"!{MOVE}; its 3 open connections will break"]),
     "a database": (pair(RESET), swapped(RESET), [f"!{MOVE}; its 3 open connections will be reset"]),
+    "its end": (pair(RESET), {}, [f"!VIP {VIP} will go; its 3 open connections will break"]),
     "its VRID": (
         pair(RESET),
         edited(pair(RESET), "id 51", "id 52"),
