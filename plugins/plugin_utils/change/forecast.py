@@ -171,7 +171,10 @@ def review(forecast: Forecast, before: Reports | None, after: Reports, differenc
         breaks = any(notice.breaks and vip in notice.vips for notice in forecast.notices)
         for text in _review_vip(vip, stations, after if before is None else before, after, breaks=breaks):
             vips.setdefault(text, []).append(vip)
-    lines = [text.replace("{}", f"VIP {list_names(names)}", 1) for text, names in vips.items()]
+    lines = [
+        text.replace("{}", f"{'VIP' if len(names) == 1 else 'each of the VIPs'} {list_names(names)}", 1)
+        for text, names in vips.items()
+    ]
     if not lines and not differences:
         return ["As forecast, no VIP has moved."]
     return ["What has happened:", *(f"  {line}" for line in (*lines, *differences))]

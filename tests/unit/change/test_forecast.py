@@ -325,6 +325,13 @@ def test_a_reset_is_foreseen_only_by_the_forecast_for_its_own_vip(new, mark):
     assert forecast.review_change(cluster)[-1].startswith(f"  {mark}d1 has reset 3 connections")
 
 
+def test_vips_that_have_moved_together_share_a_sentence():
+    vips = [VIP, "192.0.2.81"]
+    predicted = forecast.Forecast((), dict.fromkeys(vips, ("d1", "d2")))
+    lines = forecast.review(predicted, None, {"d1": IDLE, "d2": {"holds": vips}})
+    assert lines[1:] == [f"  each of the VIPs {VIP}, 192.0.2.81 has moved from d1 to d2, as forecast"]
+
+
 def test_a_drain_counts_the_connections_of_the_master():
     results = [{"changed": True, "active": 7}, {"changed": True, "active": 6}, {"real_servers": []}]
     lines = forecast.predict_drain("r1", "drained", results).format()
