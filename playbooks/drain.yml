@@ -119,8 +119,10 @@
       block:
         - name: Send the server no new connections
           lvs.cluster.real_server_state:
-            <<: *drain_asked
+            server: "{{ [lvs_drain_addresses] | flatten }}"
             state: maintenance
+            replacement: "{{ lvs_drain_successors.values() | flatten }}"
+            floor: "{{ drain_floor | default(1) }}"
             sticky_timeout: "{{ lvs_drain_seconds if lvs_drain_waits | bool else 0 }}"
           when: lvs_drain_seen.real_servers is not defined
           register: lvs_drain_begun

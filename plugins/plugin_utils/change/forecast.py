@@ -106,9 +106,9 @@ def predict_maintenance(survey: Survey, order: Sequence[str]) -> Forecast:
 
 def predict_drain(server: str, state: str, results: Sequence[Mapping[str, Any]]) -> Forecast:
     """Return the forecast for the playbook `drain`. results: those of real_server_state in check mode."""
-    if state == "serving" or not any(result.get("changed") for result in results):
+    if state == "serving":
         return Forecast()
-    count = max(int(result.get("active", 0)) for result in results)  # a backup has copies of the master's
+    count = max((int(one.get("active", 0)) for one in results), default=0)  # a backup has copies of the master's
     return Forecast([Notice(f"{server} will get no new clients; {name_connections(count)} will go on")])
 
 

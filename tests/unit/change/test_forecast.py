@@ -333,7 +333,7 @@ def test_vips_that_have_moved_together_share_a_sentence():
 
 
 def test_a_drain_counts_the_connections_of_the_master():
-    results = [{"changed": True, "active": 7}, {"changed": True, "active": 6}, {"real_servers": []}]
+    results = [{"active": 7}, {"active": 6}, {"real_servers": []}]
     lines = forecast.predict_drain("r1", "drained", results).format()
     assert lines[1:] == ["  r1 will get no new clients; its 7 open connections will go on"]
     assert forecast.predict_drain("r1", "serving", results).format() == [forecast.NOTHING]
