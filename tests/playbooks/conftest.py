@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+sys.path.append(str(Path(__file__).parents[1]))  # for the simulated directors
 sys.path.append(str(Path(__file__).parents[1] / "unit"))  # for its sample clusters and inventories
 sys.path.append(str(Path(__file__).parents[1] / "lab" / "support"))  # for pages.py, which reads the manual
 

@@ -79,18 +79,18 @@ def test_a_hup_changes_only_what_changed(cluster) -> None:
     poller = Poller(cluster.client, VIP, timeout=5)
     vrrp = d1.status()["vrrp"]["instances"]["VI_1"]
     d1.write(weight=5)
-    assert "not-reloaded" in [problem["code"] for problem in d1.status()["problems"]]
     d1.program.send_signal(signal.SIGHUP)
     assert wait(lambda: d1.ipvs()[f"TCP {VIP}:80 wrr"]["192.168.140.137:80"] == 5, 10, 0.05) is not None
-    assert "not-reloaded" not in [problem["code"] for problem in d1.status()["problems"]]
     poller.stop()
     after = d1.status()["vrrp"]["instances"]["VI_1"]
     assert after["state"] == "MASTER"
     assert after["since"] == vrrp["since"]
     assert poller.failed(0) == 0
     d1.write(weight=1)
+    assert wait(lambda: "not-reloaded" in str(d1.status()["problems"]), 10) is not None
     d1.program.send_signal(signal.SIGHUP)
     assert wait(lambda: d1.ipvs()[f"TCP {VIP}:80 wrr"]["192.168.140.137:80"] == 1, 10, 0.05) is not None
+    assert wait(lambda: "not-reloaded" not in str(d1.status()["problems"]), 10) is not None
 
 
 def test_diff_shows_what_a_file_would_change(cluster) -> None:
