@@ -16,7 +16,15 @@ PREFLIGHT = Path(__file__).parents[2] / "roles/drill/tasks/preflight.yml"
 
 def run(monkeypatch, state, parameters, *, check_mode=False):
     """Return the module's error or '', and the commands that it has run. state: that of the virtual router V."""
-    defaults = {"routers": [], "duration": None, "reclaim": [], "linked": [], "timeout": 0}
+    defaults = {
+        "routers": [],
+        "duration": None,
+        "reclaim": [],
+        "linked": [],
+        "timeout": 0,
+        "user": None,
+        "reason": None,
+    }
     module = mock.Mock(params=defaults | parameters, check_mode=check_mode)
     module.run_command.return_value, module.fail_json.side_effect = (0, "", ""), exit_with
     status = {"vrrp": {"instances": {"V": {"state": state, "reason": ""}}, "mastership": {}}}
