@@ -91,7 +91,7 @@ def test_a_server_counts_its_clients_only_if_it_can_tell_all_of_them(services, p
 
 def test_the_forecast_counts_each_connection_once():
     directors = {"a1": describe("123", holds=[VIP]), "a2": describe("123")}
-    for result, active in zip(directors.values(), (7, 6), strict=True):
+    for result, active in zip(directors.values(), (7, 6)):
         result["director"]["connections"] = {f"TCP {VIP}:80 -> [2001:db8::1]:80": [active, 9]}
     assert plan("r1", directors=directors, numbers={"drain_timeout": "30"})["forecast"][1:] == [
         "  r1 will be drained; its 7 open connections may finish for 30 s, and your tasks may cut the rest"
