@@ -19,6 +19,7 @@ import functools
 from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
 
 from ..directors.instant import simulation
 from . import cases
@@ -311,10 +312,10 @@ def _judge_floor(director):
 
 
 class _DefaultHost:
-    """For `check`: every file exists, and the sysctls of IPVS have the kernel's default."""
+    """For `check`: every file exists but those of a running agent, and the sysctls of IPVS have the kernel's default."""
 
-    def __call__(self, _path):
-        return True
+    def __call__(self, path):
+        return not path.startswith(AGENT_STATE)
 
     def setting(self, _name):
         return "0"
