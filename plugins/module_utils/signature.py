@@ -46,6 +46,10 @@ class Signature(NamedTuple):
             row["asked_by"] = {"user": self.user, "reason": self.reason, "time": self.time}
         return row
 
+    def format_suffix(self) -> str:
+        """Return ` by USER: REASON` for the end of a log line, which has its own time."""
+        return (f" by {self.user}" if self.user else "") + (f": {self.reason}" if self.reason else "")
+
     def describe(self) -> str:
         """Return `by USER at TIME: REASON`, or '' if nothing is known."""
         when = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(self.time))

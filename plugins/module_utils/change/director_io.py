@@ -87,6 +87,11 @@ class Change:
         else:
             history_io.remove()
 
+    def log(self) -> None:
+        """Log the confirmed change. A revert only returns to somebody else's revision."""
+        if not self.discard:
+            undo.log_revision(self.wanted.id, self.wanted.signature)
+
 
 class Director:
     """This director, as an implementation of watch.World."""
@@ -293,6 +298,7 @@ class Director:
         alarm(0)
         self.change.save()
         self._disarm()
+        self.change.log()
         methods_io.prune_routes(self.change.wanted)
 
     def arm(self) -> None:

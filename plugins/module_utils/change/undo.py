@@ -27,6 +27,7 @@ from .snapshot_io import run
 
 if TYPE_CHECKING:
     from ..director_files.original_state import File
+    from ..signature import Signature
 
 FOLDER = os.path.dirname(SCRIPT)
 OLD = f"{FOLDER}/old.conf"
@@ -144,6 +145,12 @@ def arm(text: str, old: bytes | None, lock: str, others: Mapping[str, File] | No
 def log_revert(reason: str) -> None:
     """Note a revert in the journal."""
     run(["logger", "-t", LOG_NAME, "-p", "warning"], LOG_PREFIX + " ".join(reason.split()))
+
+
+def log_revision(revision: str, signature: Signature) -> None:
+    """Note in the journal who has installed a revision, and why. `incident` shows this line."""
+    if revision and not signature.is_empty:
+        run(["logger", "-t", LOG_NAME], f"confirmed the revision {revision}{signature.format_suffix()}")
 
 
 def is_armed() -> bool:

@@ -202,6 +202,7 @@ def apply_change(task: Task, request: ApplyRequest) -> ApplyResult:
         with state_io.lock_install():
             install_io.install(change.wanted)
         change.save()
+        change.log()
     else:
         rejection = run_guard(task, change, request.watch)
         if rejection is not None:

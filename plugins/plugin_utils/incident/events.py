@@ -5,7 +5,7 @@
 
 The kinds are those of the agent's events (`LVS_EVENT`, with their fields). Log lines of keepalived are converted to the
 same kinds if they contain enough information. Further kinds are advert-refused, timer-late, script, kernel, unit,
-start, clock and change, and line for everything else.
+start, clock, change and revision, and line for everything else.
 """
 
 from __future__ import annotations
@@ -46,7 +46,9 @@ class Log(NamedTuple):
     before: list[Event]
 
 
-_REVERTING = "reverting the change"
+_REVERTING, _CONFIRMED = "reverting the change", "confirmed the revision"
+_DETAILS = re.compile(r"The last lines of its journal:|Traceback \(most recent call last\):")
+_EXCEPTION = re.compile(r"\b\w+(?:Error|Exception): .+?(?= \S+\.service: | Traceback | Failed to start |\n|$)")
 _LINES: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
         "advert-refused",
@@ -80,8 +82,24 @@ def of_host(host: str, log: HostLog, clock: Clock) -> Log:
     ]
     events += [one for entry in log["entries"] for one in _of_entry(host, date(entry), entry, by_boot[entry["boot"]])]
     events += [Event(date(each), host, "kernel", each["text"], {}, each["level"]) for each in log["kernel"]]
-    events += [Event(date.plain(row["at"]), host, "change", "", row) for row in log["changes"]]
+    for row in log["changes"]:
+        reasons = [_shorten_reason(reason) for reason in row["reasons"]]
+        events.append(Event(date.plain(row["at"]), host, "change", "", {**row, "reasons": reasons}))
     return Log(sorted(events, key=lambda one: one.at), before)
+
+
+def _shorten_reason(text: str) -> str:
+    """The reason of a revert without the journal or the traceback that it quotes, but with the last exception."""
+    reason, *details = _DETAILS.split(text, maxsplit=1)
+    return " ".join([*reason.split(), *_EXCEPTION.findall("".join(details))[-1:]])
+
+
+def _of_guard(host: str, at: float, text: str) -> Event:
+    if text.startswith(_REVERTING):
+        line = _shorten_reason(text)
+        change = {"what": REVERTED, "reasons": [line[len(_REVERTING) :].strip(": ")], "difference": []}
+        return Event(at, host, "change", line, change, WARNING)
+    return Event(at, host, "revision" if text.startswith(_CONFIRMED) else "line", text, {})  # logger splits a long text
 
 
 def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list[Event]:
@@ -89,9 +107,8 @@ def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list
     if "event" in entry:
         fields = {name: plain(name, value) for name, value in entry["fields"].items()}
         return [Event(at, host, entry["event"], text, fields, level)]
-    if entry["by"] == "lvs-guard" and text.startswith(_REVERTING):
-        change = {"what": REVERTED, "reasons": [text[len(_REVERTING) :].strip(": ")], "difference": []}
-        return [Event(at, host, "change", text, change, level)]
+    if entry["by"] == "lvs-guard":
+        return [_of_guard(host, at, text)]
     if entry["by"] == "systemd":
         return [Event(at, host, "unit", text, {}, level)]
     if entry["by"].startswith("Keepalived"):

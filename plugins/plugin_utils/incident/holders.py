@@ -12,9 +12,14 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from .reloads import ADDED, RELOAD_TIME, REMOVED
+
 if TYPE_CHECKING:
     from ...module_utils.incident.changes_io import Router
     from .events import Event, Log
+
+FIRST_ELECTION = 10.0
+"""The time in seconds that a new virtual router may take to get its first master."""
 
 
 class Member(NamedTuple):
@@ -193,11 +198,56 @@ def known_since(host: str, log: Log, routers: Routers) -> dict[str, float]:
     return since
 
 
+def find_absences(logs: Mapping[str, Log], routers: Routers) -> list[Span]:
+    """The times in which reloads prove that no director had a router in its file, as spans without a host."""
+    states = [one for log in logs.values() for one in log.events if one.kind == "vrrp-state"]
+    moves = sorted((move(one, routers) for one in states), key=lambda one: one.at)
+    earlier = {(one.host, move(one, routers).router) for log in logs.values() for one in log.before}
+    absences = []
+    for router in dict.fromkeys(one.router for one in moves if one.reason.endswith((ADDED, REMOVED))):
+        own = [one for one in moves if one.router == router]
+        last_lines = {one.host: one.at for one in own}
+        # A director whose engine is down logs no removal, but its file lacks the router by now.
+        kept_until = {**last_lines, **dict.fromkeys(routers.of(router), math.inf)}
+        first_moves = {one.host: one for one in reversed(own)}
+        having = {host for host in kept_until if _had_router(first_moves.get(host), (host, router) in earlier)}
+        absent_since = -math.inf if not having and own[0].reason.endswith(ADDED) else None
+        for one in own:
+            if one.reason == REMOVED:
+                having = {host for host in having - {one.host} if kept_until[host] > one.at}
+                if not having and absent_since is None:
+                    absent_since = one.at
+                continue
+            having.add(one.host)
+            if absent_since is not None:
+                absences.append(Span(router, "", absent_since, _find_due_time(one, moves)))
+                absent_since = None
+        if absent_since is not None:
+            absences.append(Span(router, "", absent_since, None))
+    return absences
+
+
+def _had_router(first: Move | None, has_earlier_lines: bool) -> bool:
+    """Whether a host had a router at the beginning of the requested time. first: its first move in that time."""
+    if first is None:
+        return has_earlier_lines
+    return not first.reason.endswith(ADDED) and (has_earlier_lines or first.before != "INIT")
+
+
+def _find_due_time(start: Move, moves: Sequence[Move]) -> float:
+    """Since when a new router should have had a master: after a prompt election, unless it may replace another."""
+    if any(one.reason == REMOVED and 0 <= start.at - one.at <= RELOAD_TIME for one in moves):
+        return start.at
+    elections = (one.at for one in moves if one.router == start.router and one.after == "MASTER")
+    return next((at for at in elections if 0 <= at - start.at <= FIRST_ELECTION), start.at)
+
+
 def find_anomalies(
     all_spans: Sequence[Span], begin: float, end: float, min_seconds: float, since: Mapping[str, float]
 ) -> list[Anomaly]:
     """The times in which a router had no master or several ones for longer than `min_seconds` seconds.
 
+    all_spans: also those without a host, in which a router needed no master.
     since: the time since which the states of a router are known on all its directors. Only then is it certain that
     there was no master.
     """
@@ -214,8 +264,9 @@ def find_anomalies(
         last = begin
         for at, sign, host in [*sorted(changes, key=lambda each: (each[0], -each[1])), (end, 0, "")]:
             first = last if holders else max(last, since.get(router, math.inf))
-            if at - first > min_seconds and len(holders) != 1:
-                rows.append(Anomaly(router, tuple(sorted(holders)), first, at))
+            masters = tuple(sorted(filter(None, holders)))
+            if at - first > min_seconds and (not holders or len(masters) > 1):
+                rows.append(Anomaly(router, masters, first, at))
             last = max(at, last)
             if sign > 0:
                 holders.append(host)

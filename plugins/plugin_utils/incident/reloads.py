@@ -1,10 +1,12 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Classifies a reload: the engines log a revert like any reload, and a removed server like a failed one; pure."""
+"""Classifies a reload: the engines log a revert like any reload, and a removed server like a failed one, and a
+virtual router that comes or goes like their own start or stop; pure."""
 
 from __future__ import annotations
 
+import bisect
 import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
@@ -20,7 +22,41 @@ REVERT_TIME = 15.0
 """The longest time in seconds between the reload of a revert and the guard's record of it."""
 RESTORE_TIME = 60.0
 """The longest time in seconds from the line that announces a revert to its reload."""
+ROUTER_TIME = 15.0
+"""The longest time in seconds between the line about a reload, a start or a stop, and what it does to a router."""
+ADDED, REMOVED = "a reload added it to the file", "a reload removed it from the file"
+_RENEWED = "a reload started it anew"
 _ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
+
+
+def mark_routers(events: Sequence[Event]) -> list[Event]:
+    """The events of one host, with the true reason for each router that a reload has started or stopped."""
+    reloads = [one.at for one in events if one.kind == "reloaded"]
+    ends = ("stopped", "killed", "child-died")
+    engine_events = [one.at for one in events if one.kind in ends or _ENGINE_START.match(one.text)]
+    marked = list(events)
+    stops: dict[str, int] = {}
+    for position, event in enumerate(events):
+        if event.kind != "vrrp-state" or not _is_near(reloads, event.at) or _is_near(engine_events, event.at):
+            continue
+        name, reason = event.fields.get("vrrp_instance", ""), event.fields.get("reason", "")
+        if reason == "shutdown":
+            marked[position], stops[name] = _set_reason(event, REMOVED), position
+        elif event.fields.get("from") == "INIT":
+            cause, stop = ADDED, stops.pop(name, None)
+            if stop is not None and event.at - events[stop].at <= RELOAD_TIME:
+                cause, marked[stop] = _RENEWED, _set_reason(events[stop], _RENEWED)
+            is_faulty = event.fields.get("to") == "FAULT"
+            marked[position] = _set_reason(event, f"{reason}, when {cause}" if is_faulty else cause)
+    return marked
+
+
+def _is_near(times: Sequence[float], at: float) -> bool:
+    return bisect.bisect_left(times, at - ROUTER_TIME) < bisect.bisect_right(times, at + ROUTER_TIME)
+
+
+def _set_reason(event: Event, reason: str) -> Event:
+    return event._replace(fields={**event.fields, "reason": reason})
 
 
 def mark_reverts(events: Sequence[Event]) -> list[Event]:

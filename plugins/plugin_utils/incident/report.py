@@ -115,7 +115,9 @@ def report(
     doubt = MIN_ANOMALY_TIME + sum(each.uncertainty for each in clocks.values())
     table, less = rows.rows(index)
     spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
-    anomalies = holders.find_anomalies(spans, since, until, doubt, index.known_since)
+    anomalies = holders.find_anomalies(
+        [*spans, *holders.find_absences(read, routers)], since, until, doubt, index.known_since
+    )
     unserved, outages, missed = find_unserved(index), find_outages(index), _list_missed_adverts(index)
     masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]
@@ -176,7 +178,7 @@ def _read_events(host: str, log: HostLog, clock_of: Clock) -> events.Log:
     host_events, before = events.of_host(host, log, clock_of)
     states = [one for one in before if one.kind == "vrrp-state"]
     marked = reloads.merge_removals(kills.mark_kills(states, host_events))
-    return events.Log(reloads.mark_reverts(marked), before)
+    return events.Log(reloads.mark_reverts(reloads.mark_routers(marked)), before)
 
 
 def _on_host(host: str, log: HostLog, clock_of: Clock) -> list[CaptureFile]:

@@ -29,7 +29,7 @@ _QUORUM = ("quorum-up", "quorum-down")
 _RANKS: tuple[tuple[str, ...], ...] = (
     (
         *("vrrp-state", "start", "clock", "change", "reloaded", "reload-refused", "child-died", "bug", "stopped"),
-        *("killed", "released", CHANGED, "not-served", "served-again"),
+        *("killed", "released", "revision", CHANGED, "not-served", "served-again"),
     ),
     (
         *_SERVER,

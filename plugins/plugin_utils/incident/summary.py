@@ -26,7 +26,9 @@ _LIMITS = {
     "servers kept although all were down": 5,
     "failures of tracked checks": 5,
     "removals": 5,
+    "revisions": 5,
     "drains": 5,
+    "other commands": 5,
 }
 """The largest number of lines about each topic, so that no topic displaces another."""
 _LEADING = ("lost quorums", "servers kept although all were down")
@@ -40,8 +42,12 @@ _TOPICS = {
     "server-fails-open": "servers kept although all were down",
     "tracked": "failures of tracked checks",
     **dict.fromkeys(("server-removed", "service-removed"), "removals"),
+    "revision": "revisions",
     "drain": "drains",
+    **dict.fromkeys(("weight-request", "mastership-request", "elected"), "other commands"),
 }
+_SHARED = {"removals": 900.0, "revisions": 900.0, "drains": 60.0, "other commands": 60.0}
+"""The topics that each director logs, with the seconds in which one play or command reaches all of them."""
 _NAMING_HOST = ("vrrp-state", "killed", "change")
 """The kinds of events whose text names the director."""
 
@@ -104,6 +110,7 @@ def _describe_events(rows: Sequence[EventRow], topics: Sequence[str]) -> list[st
         topic = _find_topic(row)
         if topic:
             by_topic[topic].append(row)
+    by_topic.update({topic: _join_directors(by_topic[topic], seconds) for topic, seconds in _SHARED.items()})
     if by_topic["takeovers"]:  # a step back to BACKUP is the other half of a takeover
         by_topic["lost masterships"] = [row for row in by_topic["lost masterships"] if "in BACKUP" not in row["what"]]
     shown = [row for topic in topics for row in by_topic[topic][: _LIMITS[topic]]]
@@ -115,6 +122,20 @@ def _describe_events(rows: Sequence[EventRow], topics: Sequence[str]) -> list[st
                 f"{topic}: {len(rest)} more in the table, the last on {rest[-1]['host']} at {clock(rest[-1]['at'])}"
             )
     return lines
+
+
+def _join_directors(rows: Sequence[EventRow], seconds: float) -> list[EventRow]:
+    """One row for what several directors have logged alike within so many seconds. Its host names all of them."""
+    groups: list[list[EventRow]] = []
+    latest: dict[str, list[EventRow]] = {}
+    for row in rows:
+        group = latest.get(row["what"])
+        if group and row["at"] - group[0]["at"] <= seconds and all(one["host"] != row["host"] for one in group):
+            group.append(row)
+        else:
+            latest[row["what"]] = [row]
+            groups.append(latest[row["what"]])
+    return [{**group[0], "host": ", ".join(sorted(one["host"] for one in group))} for group in groups]
 
 
 def _find_topic(row: EventRow) -> str:
