@@ -131,10 +131,15 @@ def _judge_server(service: Service, server: Server, results: _Results) -> Iterat
     impairment = find_impairment(service, server, reasons)
     if impairment and impairment.code == "server-drained":  # its application may well be stopped
         yield _Fault(impairment.code, "drained")
-    elif impairment:
+    elif impairment and not (impairment.code == "server-failing" and _has_failed_only_once(server)):
         yield _Fault(impairment.code, impairment.word, results.read(server))
     if server.get("flapping") and ServerReason.DRAINED not in reasons:
         yield _Fault("server-flapping", "flapping")
+
+
+def _has_failed_only_once(server: Server) -> bool:
+    """Return whether no retry has confirmed a failure yet. One lost packet needs nobody's attention."""
+    return all(check.get("failures") == 1 and check["up"] for check in server["checks"] if check.get("ok") is False)
 
 
 def _judge_service(service: Service, results: _Results) -> Iterator[Finding]:
@@ -171,7 +176,8 @@ def _judge_service(service: Service, results: _Results) -> Iterator[Finding]:
     elif backups and not any(server["alive"] for server in backups):
         yield report("backup-pool-down", "every backup server is down", backups)
 
-    if used and all(any(check.get("ok") is False for check in server["checks"]) for server in used):
+    have_all_failed = used and all(any(check.get("ok") is False for check in server["checks"]) for server in used)
+    if have_all_failed and (len(used) > 1 or not _has_failed_only_once(used[0])):
         yield report("checks-failing", "every server that gets clients failed its last check", used)
     elif up and not service.get("suspended") and all(map(_is_unchecked, up)):
         yield report("checks-pending", "the checks have not run yet, and may still take every server out")

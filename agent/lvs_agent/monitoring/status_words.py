@@ -108,7 +108,7 @@ def judge_server(service: Service, server: Server, reasons: Collection[ServerRea
     return State("up, starting" if ServerReason.SLOW_START in reasons else "up", GOOD)
 
 
-def describe_serving(servers: Collection[Server]) -> str:
+def describe_serving(servers: Collection[Server], where: str = "") -> str:
     """How many servers get clients. That they are up does not say so: they may be drained, or lack the VIP."""
     weighted = [one for one in filter(read_weight_as_master, servers) if ServerReason.STALLED not in read_reasons(one)]
     serving = [server for server in weighted if not _is_failing(server)]
@@ -117,7 +117,7 @@ def describe_serving(servers: Collection[Server]) -> str:
     text = (
         f"{len(serving):,} of {len(servers):,} {noun} {'gets' if 1 in (len(serving), len(servers)) else 'get'} clients"
     )
-    text += f", {down:,} of them down" if down else ""
+    text += where + (f", {down:,} of them down" if down else "")
     failing = len(weighted) - len(serving)
     return f"{text}, besides {failing:,} that {'is' if failing == 1 else 'are'} failing" if failing else text
 

@@ -318,7 +318,7 @@ CODES = (
         "server-failing",
         WARNING,
         Source.AGENT,
-        "A real server failed its last check, and gets clients until its retries end.",
+        "A real server failed its check twice in a row, and gets clients until its retries end.",
         "repair or drain it",
         not_in_verdict="it connects to the server itself, and reports `dead-server`",
     ),

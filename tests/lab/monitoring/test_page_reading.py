@@ -111,8 +111,8 @@ def test_the_problems_stay_during_a_pause(tab):
 
 def test_a_failing_server_is_counted_apart(tab):
     tab.open(make_status(service(server("r1"), server("r2", "timed out", ok=False), server("r3"))))
-    for place in ("#verdict header", "article header"):
-        assert "2 of 3 servers get clients, besides 1 that is failing" in tab.read(place)
+    for place, where in (("#verdict header", " in 1 service"), ("article header", "")):
+        assert f"2 of 3 servers get clients{where}, besides 1 that is failing" in tab.read(place)
 
 
 @pytest.mark.parametrize(("services", "servers", "watched"), [(30, 3, "s19-1."), (1, 90, "s0-60.")])

@@ -100,3 +100,20 @@ def test_a_server_that_recovers_needs_no_repair():
     rising = {**server(2, 80, DEAD), "checks": [{"check": "HTTP_GET", "up": False, "successes": 1, **UP}]}
     (row,) = problems.list_rows(make_status(lambda port: [server(1, port), rising], [80]))
     assert (row["cause"], row["remedy"]) == ("r2 is down, rising", "wait: its check passes again")
+
+
+@pytest.mark.parametrize(
+    ("failures", "codes"),
+    [
+        ([1, 0], []),
+        ([1], []),
+        ([2, 0], ["server-failing"]),
+        ([2], ["checks-failing"]),
+        ([1, 1], ["checks-failing"]),
+    ],
+)
+def test_one_failed_attempt_is_no_problem_before_a_retry_confirms_it(failures, codes):
+    servers = [server(number, 80) for number, _count in enumerate(failures, 1)]
+    for each, count in zip(servers, failures):
+        each["checks"][0].update(DEAD if count else UP, failures=count)
+    assert [row["code"] for row in problems.list_rows(make_status(lambda _port: servers, [80]))] == codes

@@ -261,3 +261,8 @@ def test_an_event_of_the_page_names_no_user_and_no_reason(caplog, monkeypatch):
     kept = recent.keep_events()
     logging.getLogger("checker").info(events.DRAIN.add_signature(Signature("alice", "100% secret")), "r1", "drained")
     assert [each.text for each in kept.entries] == ["r1: drained, as asked"]
+
+
+def test_the_verdict_counts_the_services_before_the_failing_servers():
+    status = make_status(service(server("r1"), server("r2", "timed out", ok=False), server("r3")))
+    assert b"get clients in 1 service, besides 1 that is failing" in frame_io.respond(View(status), "", 0.0).body

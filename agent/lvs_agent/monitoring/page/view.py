@@ -74,7 +74,7 @@ class View:
         ]
         servers = [server.status for service in self._services for server in service.servers]
         if self._services:
-            parts.append(f"{describe_serving(servers)} in {count(len(self._services), 'service')}")
+            parts.append(describe_serving(servers, f" in {count(len(self._services), 'service')}"))
         return " \u00b7 ".join(parts)
 
     def _render_events(self) -> Html:
