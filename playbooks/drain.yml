@@ -85,6 +85,9 @@
             server: "{{ drain_server if drain_server is string else drain_server | join(',') }}"
             state: "{{ drain_state | default('drained') }}"
             results: "{{ lvs_drain_answers }}"
+            seconds: "{{ lvs_drain_seconds }}"
+            successors: "{{ lvs_drain_successors | list }}"
+            reloaded: "{{ lvs_drain_reloaded }}"
       run_once: true
 
     - name: Check that the applications can be reloaded

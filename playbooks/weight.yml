@@ -61,8 +61,15 @@
       run_once: true
 
     - name: Say what clients will notice
-      ansible.builtin.debug:
-        msg: "Forecast: open connections will go on, and only new ones will follow the weight."
+      lvs.cluster.cluster_verdict:
+        step: text
+        expected: {}
+        results: {}
+        show:
+          weight_forecast:
+            server: "{{ weight_server if weight_server is string else weight_server | join(',') }}"
+            weight: "{{ weight_value | default(0) }}"
+            results: "{{ lvs_weight_answers }}"
       run_once: true
 
     - name: Change the weight of the real server

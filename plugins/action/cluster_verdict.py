@@ -68,6 +68,8 @@ class ActionModule(ScopedAction):
                 )
             if "drain_forecast" in texts:
                 texts["notes"] = forecast.predict_drain(**texts["drain_forecast"]).format()
+            if "weight_forecast" in texts:
+                texts["notes"] = forecast.predict_weight(**texts["weight_forecast"]).format()
             return ending.show_result({}, texts, is_required=False)
         reports = {host: one["report"] for host, one in args["results"].items() if "report" in one}
         unprivileged = preflight.check_privileges(reports)

@@ -121,6 +121,11 @@ sessions:
   description: The number of sticky clients that the server has kept until the task ended.
   type: int
   returned: success
+is_sticky:
+  description: Whether the server is in a service with sticky sessions.
+  type: bool
+  returned: in check mode
+  version_added: 1.6.0
 is_backup:
   description: Whether other directors have all clients, so that RV(active) counts only copies of their connections.
   type: bool
@@ -190,6 +195,13 @@ class Named(NamedTuple):
 def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
     """The current entries in the kernel's IPVS table. configured: services that are known to exist."""
     return list(ipvs_table.rows(ipvs_table_io.read_table_text(), configured))
+
+
+def is_sticky(target: plan.Target) -> bool:
+    """Whether the server is in a persistent service of the kernel's table."""
+    services = [one for one in ipvs_table.services(ipvs_table_io.read_table_text()) if one["persistent"]]
+    servers = [server for service in services for server in service["real_servers"]]
+    return any(target.matches(plan.format_server(one["address"], one["port"]), None) for one in servers)
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:
@@ -487,6 +499,8 @@ def main() -> None:
             result = by_agent(module, target, answer["drains"], named)
         else:
             result = by_kernel(module, target, named)
+        if module.check_mode:
+            result["is_sticky"] = is_sticky(target)
     except OSError as error:
         module.fail_json(msg=str(error))
     waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0

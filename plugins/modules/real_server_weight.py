@@ -60,6 +60,12 @@ weights:
   type: dict
   returned: success
   sample: {"192.0.2.11": 5}
+notes:
+  description: What the schedulers of the server's services make of a weight. The task also warns of it.
+  type: list
+  elements: str
+  returned: success
+  version_added: 1.6.0
 known:
   description: The addresses and names among the options that stand for a server of this director.
   type: list
@@ -177,7 +183,8 @@ def main() -> None:
         after.update({name: weight for name, weight in own.items() if before.get(name) != weight})
     if not module.check_mode:
         send_requests(module, list(answers), dry_run=False)
-    for note in dict.fromkeys(note for answer in answers.values() for note in answer["notes"]):
+    notes = list(dict.fromkeys(note for answer in answers.values() for note in answer["notes"]))
+    for note in notes:
         module.warn(note)
     texts = ["".join(f"{name} weight {weight}\n" for name, weight in each.items()) for each in (before, after)]
     known = [
@@ -185,7 +192,8 @@ def main() -> None:
         for text, one in targets.items()
         if any(plan.format_server(each, one.port) in answers for each in one.servers)
     ]
-    module.exit_json(changed=after != before, weights=after, known=known, diff={"before": texts[0], "after": texts[1]})
+    diff = {"before": texts[0], "after": texts[1]}
+    module.exit_json(changed=after != before, weights=after, known=known, notes=notes, diff=diff)
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ from testrun.oldest_ansible import build_playbook_command, needs_oldest_ansible
 
 ROOT = Path(__file__).parents[2]
 RESULTS = {
-    "willing": json.dumps({"changed": True, "weights": {}}),
+    "willing": json.dumps({"changed": True, "weights": {}, "notes": [], "diff": {"before": "", "after": "5"}}),
     "refusing": json.dumps({"failed": True, "msg": "too few would be left", "refused": True}),
     "foreign": json.dumps({"failed": True, "msg": "it is in no service here", "real_servers": []}),
     "broken": "Segmentation fault",
@@ -55,6 +55,7 @@ def play(folder, name, oldest, *directors):
 def test_a_dead_or_broken_director_stops_no_other(tmp_path, name, oldest):
     output, changed = play(tmp_path, name, oldest, "dead", "broken", "foreign", "willing")
     assert changed == ["willing"], output
+    assert ("will get new clients by the weight 5" if name == "weight" else "will get no new clients") in output
     assert name == "weight" or "is drained on willing, and no connection is left" in output
 
 

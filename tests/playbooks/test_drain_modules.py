@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 
 import pytest
@@ -84,3 +85,14 @@ def test_weights_for_a_group_name_the_scheduler_for_a_canary(site, run, monkeypa
     result = run(real_server_weight, server=[R1, R2], weight=10)
     assert (result["known"], site.read()) == ([R1, R2], {R1: 10, R2: 10, R3: 0})
     assert "lvs_sched wrr" in warnings[0]
+    assert result["notes"] == warnings
+
+
+@pytest.mark.parametrize(
+    ("flags", "server", "is_sticky"),
+    [("persistent 60 FFFFFFFF", R1, True), ("persistent 60 FFFFFFFF", R2, False), ("", R1, False)],
+)
+def test_check_mode_tells_of_sticky_sessions(site, run, monkeypatch, flags, server, is_sticky):
+    text = f"TCP C0000250:0050 wlc {flags}\n -> {ipaddress.ip_address(R1).packed.hex()}:0050 Route 1 0 0\n"
+    monkeypatch.setattr(real_server_state.ipvs_table_io, "read_table_text", lambda: text)
+    assert run(real_server_state, check=True, server=[server])["is_sticky"] is is_sticky

@@ -196,8 +196,8 @@ class Requirements(TypedDict):
 class _OfShortForm(TypedDict, total=False):
     derived_vrids: list[str]
     """The VIPs for which the user has chosen no VRID."""
-    written: list[str]
-    """Those of expectations.DEFAULTS that the user has written anywhere."""
+    written: dict[str, list[str]]
+    """Those of expectations.DEFAULTS that the user has written, by VIP or service."""
 
 
 class Description(_OfShortForm):

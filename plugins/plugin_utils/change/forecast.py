@@ -12,7 +12,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.expectations im
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change import progress, vip_routes
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.notices import Notice, list_notices, name_connections
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.notices import (
+    Cut,
+    Notice,
+    list_notices,
+    name_connections,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Outcome, Stage
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Node
 
@@ -104,12 +109,42 @@ def predict_maintenance(survey: Survey, order: Sequence[str]) -> Forecast:
     return predict(nodes, steps)
 
 
-def predict_drain(server: str, state: str, results: Sequence[Mapping[str, Any]]) -> Forecast:
-    """Return the forecast for the playbook `drain`. results: those of real_server_state in check mode."""
+def predict_drain(
+    server: str,
+    state: str,
+    results: Sequence[Mapping[str, Any]],
+    seconds: object = 0,
+    successors: Sequence[str] = (),
+    reloaded: Sequence[str] = (),
+) -> Forecast:
+    """Return the forecast for the playbook `drain`. results: those of real_server_state in check mode.
+
+    seconds: its longest wait. successors: those of drain_switch_to. reloaded: the servers that drain_reload applies to.
+    """
     if state == "serving":
         return Forecast()
     count = max((int(one.get("active", 0)) for one in results), default=0)  # a backup has copies of the master's
-    return Forecast([Notice(f"{server} will get no new clients; {name_connections(count)} will go on")])
+    until = f" until the reload on {list_names(reloaded)} makes the clients connect again" if reloaded else ""
+    texts = [f"{server} will get no new clients; {name_connections(count)} will go on{until}"]
+    if successors:
+        texts.insert(0, f"{list_names(successors)} will get new clients")
+    if sticky := [one for one in results if one.get("is_sticky")]:
+        has_agents = all("is_backup" in one for one in sticky)  # keepalived keeps no deadline for them
+        when = f"after {seconds} s" if has_agents and state == "drained" else "at once"
+        texts.append(f"the sticky clients of {server} may lose their sessions {when}")
+    return Forecast([Notice(text) for text in texts])
+
+
+def predict_weight(server: str, weight: object, results: Sequence[Mapping[str, Any]]) -> Forecast:
+    """Return the forecast for the playbook `weight`. results: those of real_server_weight in check mode."""
+    changing = [one for one in results if "diff" in one and one["diff"]["before"] != one["diff"]["after"]]
+    if not changing:
+        return Forecast()
+    share = f"the weight {weight}" if weight else "the weight of the configuration"
+    notes = dict.fromkeys(note for one in changing for note in one["notes"])
+    return Forecast(
+        [Notice(f"{server} will get new clients by {share}; its open connections will go on"), *map(Notice, notes)]
+    )
 
 
 def predict_roll(counts: Mapping[str, int], seconds: int) -> Forecast:
@@ -125,15 +160,15 @@ def _index_keywords(file: Requirements | None) -> dict[str, Mapping[str, Any]]:
     return {**vips, **{service["name"]: service["keywords"] for service in file["services"]}}
 
 
-def _list_new_defaults(nodes: Nodes, steps: Steps, written: Collection[str]) -> list[str]:
-    """Name the keywords of remaining VIPs and services that change, although the short form does not have them."""
+def _list_new_defaults(nodes: Nodes, steps: Steps, written: Mapping[str, Collection[str]]) -> list[str]:
+    """Name the keywords of remaining VIPs and services that change, although the user has not written them."""
     subjects: dict[str, dict[str, None]] = {}
     for host, after in steps:
         earlier = _index_keywords(nodes[host].file)
         for name, now in _index_keywords(after.file).items():
             was = earlier.get(name, now)
             for word in DEFAULTS:
-                if word not in written and was.get(word) != now.get(word):
+                if word not in written.get(name, ()) and was.get(word) != now.get(word):
                     change = f"{word} will change from {_format_value(was[word])} to {_format_value(now[word])}"
                     subjects.setdefault(change, {})[name] = None
     return [f"the default of {change} for {list_names(list(names))}" for change, names in subjects.items()]
@@ -150,38 +185,53 @@ def review_change(cluster: Cluster) -> list[str]:
     after = {host: director.last_report for host, director in directors.items() if director.last_report}
     waits = [director.outcomes.get(Stage.WAIT, Outcome()) for director in directors.values()]
     removed = [server for wait in waits for server in wait.removed]
-    lines = []
+    forecast = predict_change(cluster)
+    lines = [_describe_cut(notice.cut) for notice in forecast.notices if notice.cut and _has_cut(notice.cut, after)]
     for server in removed:
         if server["cut_by"] == "failure":
             lines.append(
                 f"{DIFFERENCE}: a removed server of {server['service']} failed before its clients had finished"
             )
-    return review(predict_change(cluster), before, after, lines)
+    return review(forecast, before, after, lines)
 
 
-def review(forecast: Forecast, before: Reports | None, after: Reports, differences: Sequence[str] = ()) -> list[str]:
+def _has_cut(cut: Cut, after: Reports) -> bool:
+    """Return whether a service or server that had connections has left the tables."""
+    pools = [report["table"][cut.service] for report in after.values() if cut.service in report.get("table", {})]
+    return bool(cut.connections) and not any(not cut.endpoint or cut.endpoint in pool for pool in pools)
+
+
+def _describe_cut(cut: Cut) -> str:
+    event = f"{cut.endpoint} has left {cut.service}" if cut.endpoint else f"{cut.service} has gone"
+    return f"{event}, which has cut its connections ({cut.connections} at the start of the play), as forecast"
+
+
+def review(forecast: Forecast, before: Reports | None, after: Reports, of_services: Sequence[str] = ()) -> list[str]:
     """Say what the reports after a play show of the VIPs, and mark what the forecast did not have.
 
     before: the reports whose counters those are compared with. None: only the masters are compared.
+    of_services: further sentences.
     """
-    if not after or not forecast.stations:
+    if not after or not (forecast.stations or of_services):
         return []
     vips: dict[str, list[str]] = {}
     for vip, stations in forecast.stations.items():
-        breaks = any(notice.breaks and vip in notice.vips for notice in forecast.notices)
-        for text in _review_vip(vip, stations, after if before is None else before, after, breaks=breaks):
+        notices = [notice for notice in forecast.notices if vip in notice.vips]
+        for text in _review_vip(vip, stations, after if before is None else before, after, notices):
             vips.setdefault(text, []).append(vip)
     lines = [
         text.replace("{}", f"{'VIP' if len(names) == 1 else 'each of the VIPs'} {list_names(names)}", 1)
         for text, names in vips.items()
     ]
-    if not lines and not differences:
+    if not lines and not of_services:
         return ["As forecast, no VIP has moved."]
-    return ["What has happened:", *(f"  {line}" for line in (*lines, *differences))]
+    return ["What has happened:", *(f"  {line}" for line in (*lines, *of_services))]
 
 
-def _review_vip(vip: str, stations: Sequence[str], before: Reports, after: Reports, *, breaks: bool) -> Iterator[str]:
-    """Yield sentences in which `{}` stands for the VIP."""
+def _review_vip(
+    vip: str, stations: Sequence[str], before: Reports, after: Reports, notices: Sequence[Notice]
+) -> Iterator[str]:
+    """Yield sentences in which `{}` stands for the VIP. notices: the forecast for it."""
     first, last = stations[0], stations[-1]
     holder = next((host for host, report in after.items() if vip in report["holds"]), "")
     if not holder and last not in after:
@@ -194,11 +244,14 @@ def _review_vip(vip: str, stations: Sequence[str], before: Reports, after: Repor
 
     takers = [host for host in after if count_takeovers(after[host]) > count_takeovers(before.get(host))]
     visited = [host for host in takers if host not in (first, holder)]
-    is_as_forecast = holder == last and set(visited) <= set(stations)
+    is_retaken = holder == first and first in takers and count_takeovers(before.get(first)) > 0
+    is_as_forecast = holder == last and set(visited) <= set(stations) and (bool(notices) or not is_retaken)
     if not holder:
         text = "no examined director has {}"
     elif visited or holder != first:
         text = f"{{}} has moved from {first} {', then '.join(f'to {host}' for host in (*visited, holder))}"
+    elif is_retaken:
+        text = f"{first} has given up {{}} and taken it again"
     else:
         text = f"{{}} is on {first}"
     if not is_as_forecast:
@@ -209,6 +262,7 @@ def _review_vip(vip: str, stations: Sequence[str], before: Reports, after: Repor
         reset = report.get("resets", {}).get(vip)
         earlier = before[host].get("resets", {}).get(vip) if host in before else None
         if reset and reset != earlier:
+            breaks = any(notice.breaks for notice in notices)
             is_foreseen = breaks or (host in stations[:-1] and "finish_timeout" in reset["reason"])
             mark = "" if is_foreseen else f"{DIFFERENCE}: "
             count = format_count(reset["connections"], "connection")

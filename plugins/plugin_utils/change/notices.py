@@ -22,15 +22,24 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Nodes, Steps
 
 
+class Cut(NamedTuple):
+    """The connections that end because a service goes, or one of its servers. endpoint: '' for the whole service."""
+
+    service: str
+    endpoint: str
+    connections: int
+
+
 class Notice(NamedTuple):
     """A sentence, or the part of one that says what becomes of connections.
 
-    breaks: some end against their will. vips: those whose way it describes.
+    breaks: some end against their will. vips: those whose way it describes. cut: for the summary.
     """
 
     text: str
     breaks: bool = False
     vips: Collection[str] = ()
+    cut: Cut | None = None
 
 
 _GO_ON, _BREAK = Notice("will go on"), Notice("will break", breaks=True)
@@ -213,7 +222,7 @@ def _describe_service(old: Service, before: Node, after: Node) -> Iterator[Notic
         return  # it serves nobody
     new = next((one for one in (after.file["services"] if after.file else ()) if one["name"] == name), None)
     if new is None:
-        yield Notice(f"{name} will go; {name_connections(count)} {_CUT.text}", breaks=True)
+        yield Notice(f"{name} will go; {name_connections(count)} {_CUT.text}", breaks=True, cut=Cut(name, "", count))
         return
     ports = {port for first, last in old["ports"] for port in range(first, last + 1)}
     if ports.difference(*(range(first, last + 1) for first, last in new["ports"])):
@@ -241,7 +250,8 @@ def _describe_servers(old: Service, new: Service, before: Node, after: Node) -> 
             continue
         title = f"{printable(server['label'])} ({endpoint})" if server["label"] else endpoint
         if endpoint not in later:
-            fate = Notice(f"may finish, and the rest is cut after {seconds:g} s") if seconds else _CUT
+            at_once = _CUT._replace(cut=Cut(name, endpoint, count))
+            fate = Notice(f"may finish, and the rest is cut after {seconds:g} s") if seconds else at_once
             sessions = "; its sticky clients will lose their sessions" if old["is_persistent"] else ""
             yield fate._replace(text=f"{title} will leave {name}; {name_connections(count)} {fate.text}{sessions}")
         elif server["method"] != later[endpoint]["method"]:

@@ -293,7 +293,7 @@ class Cluster:
     named_revision: rollback_revision.
     behaviour: the lines that say what the cluster configuration makes it do by itself.
     is_strict, accepts_forecast: lvs_strict and lvs_accept_forecast.
-    written: in the short form, those of its defaults that the user has chosen.
+    written: in the short form, those of its defaults that the user has chosen, by VIP or service.
     """
 
     directors: Mapping[str, Director]
@@ -311,7 +311,7 @@ class Cluster:
     behaviour: tuple[str, ...] = ()
     is_strict: bool = False
     accepts_forecast: bool = False
-    written: Sequence[str] | None = None
+    written: Mapping[str, Sequence[str]] | None = None
 
     @property
     def is_selected(self) -> bool:

@@ -158,7 +158,7 @@ def _describe_server(server: Server) -> list[str]:
         return ["real server settings removed"] if removed.is_changed else []
     texts = []
     if added.is_changed:
-        texts.append("new real server settings added")
+        texts.append("new real server settings added" if added.joined else "real server settings changed")
     if removed.is_changed:
         texts.append("old real server settings removed")
     return texts

@@ -5,15 +5,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.habits import as_list
 from ansible_collections.lvs.cluster.plugins.module_utils.health import dns_servers, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Finding, list_addresses
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import find_type
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
@@ -22,7 +25,9 @@ if TYPE_CHECKING:
         Description,
         DirectorReport,
         Report,
+        Requirements,
         Router,
+        Service,
     )
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
@@ -56,8 +61,39 @@ def describe_clusters(
         if host is not None and inventory.is_short(host):
             description = inventory.description(host)
             cluster["derived_vrids"] = derive.expand(description, host, inventory).derived_vrids
-            cluster["written"] = [word for word in expectations.DEFAULTS if _has_key(description, word)]
+            cluster["written"] = _list_written(description, cluster["directors"].values())
     return clusters
+
+
+def _list_written(description: Any, files: Iterable[Requirements]) -> dict[str, list[str]]:
+    """The defaults that a short form chooses for each VIP and service. If no item is clearly its own, all count."""
+    common = dict(description)
+    vips, services = (
+        [item for key in keys for item in as_list(common.pop(key, []))]
+        for keys in (
+            ("vip", "gateway", "vrrp_instance", "vrrp_instances"),
+            ("services", "virtual_server", "virtual_servers"),
+        )
+    )
+    places: dict[str, object] = {}
+    for file in files:
+        for vip in {item["address"] for router in file["routers"] for item in router["addresses"]} - places.keys():
+            places[vip] = [common, [item for item in vips if _names_address(item, vip)] or vips]
+        for service in (one for one in file["services"] if one["name"] not in places):
+            places[service["name"]] = [item for item in services if _is_item_of(item, service)] or services
+    return {name: [word for word in expectations.DEFAULTS if _has_key(place, word)] for name, place in places.items()}
+
+
+def _names_address(value: object, address: str) -> bool:
+    return address in re.findall(r"[\w.:]+", str(value))
+
+
+def _is_item_of(item: object, service: Service) -> bool:
+    if not isinstance(item, dict):
+        return False
+    kind, addresses = find_type(item), item.get("vip") or item.get("address")
+    ports = as_list(item.get("port", kind.port if kind else None))
+    return str(service["port"]) in map(str, ports) and (not addresses or _names_address(addresses, service["address"]))
 
 
 def _has_key(value: object, key: str) -> bool:

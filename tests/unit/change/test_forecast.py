@@ -238,7 +238,10 @@ def test_a_rollback_is_forecast_from_the_stored_files():
     assert not report.format_failure(Change(Kind.ROLLBACK, {"default": ends_outage}))
 
 
-@pytest.mark.parametrize(("written", "is_named"), [([], True), (["nopreempt"], False), (None, False)])
+@pytest.mark.parametrize(
+    ("written", "is_named"),
+    [({}, True), ({VIP: ["nopreempt"]}, False), ({"192.0.2.81": ["nopreempt"]}, True), (None, False)],
+)
 def test_a_default_that_changes_is_named(written, is_named):
     lines = forecast.predict_change(make_cluster(pair("nopreempt"), pair(), written=written)).format()
     assert lines[1:] == [f"  the default of nopreempt will change from true to false for {VIP}"] * is_named
@@ -322,7 +325,7 @@ def test_a_reset_is_foreseen_only_by_the_forecast_for_its_own_vip(new, mark):
     cluster = make_cluster(pair(RESET, service(head="192.0.2.81 80")), new)
     assert forecast.predict_change(cluster).breaks
     cluster = alter(alter(cluster, "d1", last_report={**IDLE, **SILENCE}), "d2", last_report=HOLDS)
-    assert forecast.review_change(cluster)[-1].startswith(f"  {mark}d1 has reset 3 connections")
+    assert forecast.review_change(cluster)[-2].startswith(f"  {mark}d1 has reset 3 connections")
 
 
 def test_vips_that_have_moved_together_share_a_sentence():
@@ -337,3 +340,57 @@ def test_a_drain_counts_the_connections_of_the_master():
     lines = forecast.predict_drain("r1", "drained", results).format()
     assert lines[1:] == ["  r1 will get no new clients; its 7 open connections will go on"]
     assert forecast.predict_drain("r1", "serving", results).format() == [forecast.NOTHING]
+
+
+AGENT = {"active": 7, "is_backup": False, "is_sticky": True}
+
+
+@pytest.mark.parametrize(
+    ("state", "result", "options", "line"),
+    [
+        ("drained", AGENT, {}, "the sticky clients of r1 may lose their sessions after 60 s"),
+        ("maintenance", AGENT, {}, "the sticky clients of r1 may lose their sessions at once"),
+        ("drained", {"is_sticky": True}, {}, "the sticky clients of r1 may lose their sessions at once"),
+        ("drained", {}, {"successors": ["r2"]}, "r2 will get new clients"),
+        (
+            "drained",
+            {"active": 7},
+            {"reloaded": ["r1"]},
+            "r1 will get no new clients; its 7 open connections will go on until the reload on r1 makes the clients connect again",
+        ),
+    ],
+)
+def test_the_forecast_of_a_drain(state, result, options, line):
+    assert f"  {line}" in forecast.predict_drain("r1", state, [result], 60, **options).format()
+
+
+def test_the_forecast_of_a_weight_has_the_schedulers_notes_or_nothing():
+    changing = {"diff": {"before": "", "after": "r1 weight 5"}, "notes": ["sh moves clients"]}
+    assert forecast.predict_weight("r1", 5, [changing, changing, {"real_servers": []}]).format()[1:] == [
+        "  r1 will get new clients by the weight 5; its open connections will go on",
+        "  sh moves clients",
+    ]
+    assert forecast.predict_weight("r1", 0, [{"diff": {"before": "", "after": ""}}]).format() == [forecast.NOTHING]
+
+
+@pytest.mark.parametrize(("before", "after", "is_retaken"), [(1, 2, True), (1, 1, False), (3, 1, False), (0, 1, False)])
+def test_the_summary_sees_a_master_that_takes_its_vip_again(before, after, is_retaken):
+    """A new agent counts anew, and keepalived not at all."""
+    reports = [{"d1": {**HOLDS, "takeovers": {VIP: count}}} for count in (before, after)]
+    line = f"  NOT AS FORECAST: d1 has given up VIP {VIP} and taken it again; the forecast had d1"
+    assert (line in forecast.review(forecast.Forecast((), {VIP: ["d1"]}), *reports)) is is_retaken
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "table", "event", "count"),
+    [
+        (BALANCER, pair(), {}, f"{WEB} has gone", 12),
+        (BALANCER, edited(BALANCER, *WITHOUT_R1), {WEB: {R2: 1}}, f"{R1} has left {WEB}", 7),
+        (BALANCER, edited(BALANCER, *WITHOUT_R1), {WEB: {R1: 1, R2: 1}}, "", 0),
+        (DRAINING, edited(DRAINING, *WITHOUT_R1), {WEB: {R2: 1}}, "", 0),
+    ],
+)
+def test_the_summary_names_what_a_removal_has_cut(old, new, table, event, count):
+    lines = forecast.review_change(alter(make_cluster(old, new), "d1", last_report={**HOLDS, "table": table}))
+    line = f"  {event}, which has cut its connections ({count} at the start of the play), as forecast"
+    assert lines[1:] == [line] * bool(event)

@@ -58,12 +58,13 @@ def test_check_mode_names_what_would_change_on_each_host():
     play.finish_turns()
     play.record("r1", Stage.PREPARE, is_changed=True)
     play.record("r1", Stage.REMOVE, is_changed=True)
+    play.record("r2", Stage.PREPARE, is_changed=True, joined=("default",))
     assert check(play) == [
         "Check mode: nothing was changed. The play would have this result:",
         "d1: revision new (changes: configuration file, kernel settings)",
         "d2: revision new (changes: only the id)",
-        "r1: new real server settings added; old real server settings removed",
-        "r2: no change",
+        "r1: real server settings changed; old real server settings removed",
+        "r2: new real server settings added",
     ]
 
 
