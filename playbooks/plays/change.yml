@@ -6,6 +6,9 @@
 # others, lvs_plan names the next stage that has work, and what it asks of each host. A stage records its outcome, also a
 # failure, and then renews lvs_plan. So a failed host does not end the playbook before its cluster is reverted.
 #
+# A skipped task costs the controller a fork for each host. So the stages of the real servers, which may be hundreds, have
+# plays of their own.
+#
 # Ansible prints the names of skipped tasks and of plays without hosts. So words such as "revert" stand only in the tasks that
 # a good run never reaches.
 - name: Prepare the change
@@ -63,9 +66,35 @@
       ansible.builtin.include_tasks: ../tasks/stages/forecast.yml
       when: lvs_change_stage == 'forecast'
 
+- name: Prepare the real servers
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'add') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  ignore_unreachable: true
+  tags: always
+  vars: *request
+  tasks:
+    - name: Plan the new settings
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'add', hosts=ansible_play_batch) }}"
+      run_once: true
+
     - name: Add the new settings of the real servers
-      ansible.builtin.include_tasks: ../tasks/stages/prepare.yml
+      ansible.builtin.import_tasks: ../tasks/stages/prepare.yml
       when: lvs_change_stage == 'prepare'
+
+- name: Prepare the directors
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'supply') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  ignore_unreachable: true
+  tags: always
+  vars: *request
+  tasks:
+    - name: Plan what the directors get
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'supply', hosts=ansible_play_batch) }}"
+      run_once: true
 
     - name: Send the new agent to the directors
       ansible.builtin.include_tasks: ../tasks/stages/unpack.yml
@@ -186,6 +215,7 @@
     - name: Find what the directors run now
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
       when: lvs_change_stage == 'describe'
+      run_once: true
 
     - name: Examine the hosts
       ansible.builtin.import_tasks: ../tasks/examine.yml
@@ -231,9 +261,8 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   ignore_unreachable: true
-  max_fail_percentage: 0
+  max_fail_percentage: 0 # after a lost lock, the next play must not change the real servers
   tags: always
-  vars_files: [../vars/health.yml]
   vars: *request
   tasks:
     - name: Plan the last stages
@@ -257,17 +286,46 @@
       ansible.builtin.include_tasks: ../tasks/stages/wait.yml
       when: lvs_change_stage == 'wait'
 
+- name: Finish the real servers
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'remove') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  ignore_unreachable: true
+  max_fail_percentage: 0
+  tags: always
+  vars: *request
+  tasks:
+    - name: Plan the final settings
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'remove', hosts=ansible_play_batch) }}"
+      run_once: true
+
     - name: Finish the settings of the real servers
-      ansible.builtin.include_tasks: ../tasks/stages/remove.yml
+      ansible.builtin.import_tasks: ../tasks/stages/remove.yml
       when: lvs_change_stage == 'remove'
+
+- name: Refresh the reports of the hosts after the change
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'refresh') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  ignore_unreachable: true
+  max_fail_percentage: 0
+  tags: always
+  vars_files: [../vars/health.yml]
+  vars: *request
+  tasks:
+    - name: Plan the last examination
+      ansible.builtin.set_fact:
+        lvs_plan: "{{ hostvars | lvs.cluster.change_plan(groups, 'refresh', hosts=ansible_play_batch) }}"
+      run_once: true
 
     - name: Find what the directors run in the end
       ansible.builtin.include_tasks: ../tasks/stages/describe.yml
       when: lvs_change_stage == 'describe'
+      run_once: true
 
-    - name: Refresh the reports of the hosts after the change
-      ansible.builtin.include_tasks: ../tasks/examine.yml
-      when: lvs_change_stage == 'examine'
+    - name: Examine the hosts
+      ansible.builtin.import_tasks: ../tasks/examine.yml
 
 - name: Report the result
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'report') }}"

@@ -16,6 +16,16 @@
       ansible.builtin.import_tasks: ../tasks/check.yml
       tags: always
 
+- name: Lock the clusters
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'lock') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  max_fail_percentage: 0 # a refusal must also stop the real servers, which are not in this play
+  tags: always
+  tasks:
+    - name: Lock the clusters
+      ansible.builtin.import_tasks: ../tasks/lock.yml
+
 - name: Check the hosts before any of them changes
   hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'examine') }}"
   gather_facts: false
@@ -38,9 +48,6 @@
       state: "{{ real_server_state | default('present') }}"
       phase: add
   tasks:
-    - name: Lock the clusters
-      ansible.builtin.import_tasks: ../tasks/lock.yml
-
     - name: Examine the host
       lvs.cluster.cluster_health_info:
         expected: "{{ lvs_health_expected_name }}"

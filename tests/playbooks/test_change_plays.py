@@ -94,8 +94,9 @@ class Site:
         (self.folder / "inventory.json").write_text(json.dumps(inventory))
         (self.folder / "calls").write_text("")
         settings = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_STRATEGY": "free", "ANSIBLE_COLLECTIONS_PATH": str(self.folder)}
+        playbook = name if name.endswith(".yml") else f"lvs.cluster.{name}"
         done = subprocess.run(
-            [*build_playbook_command(oldest=self.oldest), "-i", "inventory.json", f"lvs.cluster.{name}", *arguments],
+            [*build_playbook_command(oldest=self.oldest), "-i", "inventory.json", playbook, *arguments],
             cwd=self.folder,
             env={**os.environ, **settings, "PYTHONPATH": ""},
             stdin=subprocess.DEVNULL,
@@ -138,6 +139,7 @@ def installed(tmp_path_factory):
     assert not re.findall(r"(?im)^(?:TASK|PLAY) .*(?:remov|roll.*back|revert|reject).*", site.output)
     assert site.output.index("What the cluster does by itself") < site.output.index("Summary of the change:")
     assert site.output.index("Summary of the change:") < site.output.rindex("verdict on")
+    assert site.output.count("skipping: [r1]") <= 2, "each skipped task costs a fork for each real server"
     return {host: site.read(host) for host in ADDRESSES}
 
 
@@ -340,6 +342,16 @@ def test_a_play_that_does_not_get_the_lock_examines_no_host(site, command, oldes
     assert site.play(*command.split()) == 2
     assert "a2: locked" in site.output
     assert {module for _host, module, _state in site.calls} <= {"director_info"}
+
+
+def test_a_refused_lock_stops_the_real_servers_though_a_director_has_failed_before(site):
+    """Ansible ends a playbook by itself only if all hosts of a play fail in that play."""
+    own_play = {"hosts": "a1,b1", "gather_facts": False, "tasks": [{"fail": {}, "when": "inventory_hostname == 'b1'"}]}
+    (site.folder / "own.yml").write_text(json.dumps([own_play, {"import_playbook": "lvs.cluster.site"}]))
+    site.set("a2", stand_in_fault="locked")
+    assert site.play("own.yml") == 2
+    assert "a2: locked" in site.output
+    assert not site.calls
 
 
 def test_only_its_id_brings_back_a_revision_that_was_rolled_back(site):

@@ -30,10 +30,10 @@ def test_a_director_without_the_drains_asks_the_other_one():
     groups = {"all": list(hostvars), "directors": list(hostvars)}
     forecast = playbook_values.dump_plan(hostvars, groups, "prepare")
     assert forecast["forecast"] == ["Forecast: clients will notice nothing."]
-    plan = playbook_values.dump_plan(hostvars, groups, "prepare", forecast["position"])
+    plan = playbook_values.dump_plan(hostvars, groups, "supply")
     assert plan["requests"]["d1"] == {"hosts": {"d2": []}}
-    assert playbook_values.list_hosts(hostvars, groups, "prepare") == ["d1", "d2"]
-    assert playbook_values.dump_plan(hostvars, groups, "prepare", hosts=["r1"])["requests"] == {}
+    assert playbook_values.list_hosts(hostvars, groups, "supply") == ["d1", "d2"]
+    assert playbook_values.dump_plan(hostvars, groups, "supply", hosts=["r1"])["requests"] == {}
 
 
 def plan_new_preference(play, **settings):

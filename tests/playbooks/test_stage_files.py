@@ -43,13 +43,13 @@ def test_the_plays_stand_in_the_order_of_the_planner():
     assert list(read_plays()) == list(Play)
 
 
-@pytest.mark.parametrize("play", [Play.PREPARE, Play.TURNS, Play.SETTLE, Play.REVERTS, Play.FINISH])
+@pytest.mark.parametrize("play", [play for play in Play if play.value not in ("order", "judge", "refresh", "report")])
 def test_the_stages_stand_in_the_order_of_the_planner(play):
     conditions = [task["when"] for task in read_plays()[play]["tasks"][1:]]
     assert conditions == [f"lvs_change_stage == '{row.stage.value}'" for row in PLAYS[play]]
 
 
-@pytest.mark.parametrize("play", [Play.PREPARE, Play.SETTLE, Play.JUDGE, Play.FINISH])
+@pytest.mark.parametrize("play", [Play.PREPARE, Play.SUPPLY, Play.SETTLE, Play.JUDGE, Play.FINISH, Play.REFRESH])
 def test_a_stage_ends_with_the_plan_for_the_next(play):
     """Otherwise the rest of its play would be skipped."""
     for task in read_plays()[play]["tasks"][:-1]:

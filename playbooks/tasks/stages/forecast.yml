@@ -7,6 +7,3 @@
     results: {}
     show:
       notes: "{{ lvs_plan.forecast }}"
-
-- name: Plan the next stage
-  ansible.builtin.import_tasks: plan.yml

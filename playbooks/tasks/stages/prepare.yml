@@ -14,6 +14,3 @@
 - name: Record the outcome
   ansible.builtin.set_fact:
     lvs_outcomes: "{{ lvs_outcomes + lvs_real_server_settled | lvs.cluster.change_outcomes(lvs_plan.stage, inventory_hostname) }}"
-
-- name: Plan the next stage
-  ansible.builtin.import_tasks: plan.yml

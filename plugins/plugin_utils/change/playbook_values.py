@@ -31,7 +31,7 @@ HostVariables = Mapping[str, Mapping[str, Any]]
 Groups = Mapping[str, Sequence[str]]
 NOBODY = ["ungrouped", "!ungrouped"]
 """A pattern without hosts. Ansible refuses an empty list."""
-EXAMINE, INSPECT = "examine", "inspect"
+LOCK, EXAMINE, INSPECT = "lock", "examine", "inspect"
 """The plays before those that have stages."""
 
 
@@ -45,6 +45,8 @@ def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> lis
         usual = [name for name in (inventory.DIRECTORS, inventory.REAL_SERVERS) if name in groups]
         return (usual if play == EXAMINE else []) or NOBODY
     run = _read_run(hostvars, groups)
+    if play == LOCK:
+        return run.list_examined_directors() or NOBODY
     if play == EXAMINE:
         return run.list_examined_hosts() or NOBODY
     if play == INSPECT:

@@ -159,6 +159,10 @@ class Run:
         hosts = [host for host in self._selected if host not in skipped or host in self._probe_hosts]
         return [host for host in hosts if not self._is_excluded(host)]
 
+    def list_examined_directors(self) -> list[str]:
+        """Return the directors among the hosts of the preflight."""
+        return [host for host in self.list_examined_hosts() if host in self._directors]
+
     def list_inspected_hosts(self) -> list[str]:
         """Return the directors that the change may concern."""
         hosts = [host for host in self._directors if self._is_examined(host)]

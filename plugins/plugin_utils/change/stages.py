@@ -41,12 +41,16 @@ class Play(enum.Enum):
     """The plays that have stages."""
 
     PREPARE = "prepare"
+    ADD = "add"
+    SUPPLY = "supply"
     ORDER = "order"
     TURNS = "turns"
     SETTLE = "settle"
     JUDGE = "judge"
     REVERTS = "reverts"
     FINISH = "finish"
+    REMOVE = "remove"
+    REFRESH = "refresh"
     REPORT = "report"
 
 
@@ -101,8 +105,10 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.RENEW, queries.plan_new_baseline),
         Row(Stage.ASK_DIRECTORS, queries.plan_query_of_skipped_directors),
         Row(Stage.ASK_SERVERS, queries.plan_query_of_skipped_servers),
-        Row(Stage.FORECAST, _plan_forecast),
-        Row(Stage.PREPARE, preparation.plan_new_settings),
+        Row(Stage.FORECAST, _plan_forecast, is_last=True),
+    ),
+    Play.ADD: (Row(Stage.PREPARE, preparation.plan_new_settings, is_last=True),),
+    Play.SUPPLY: (
         Row(Stage.UNPACK, preparation.plan_unpacking),
         Row(Stage.SHARE, preparation.plan_sharing),
     ),
@@ -123,7 +129,9 @@ PLAYS: Mapping[Play, Sequence[Row]] = {
         Row(Stage.SETTLE_REVERTS, commits.plan_settling_after_reverts),
         Row(Stage.ASK_USERS, queries.plan_query_before_removal),
         Row(Stage.WAIT, waiting.plan_wait),
-        Row(Stage.REMOVE, removal.plan_requests),
+    ),
+    Play.REMOVE: (Row(Stage.REMOVE, removal.plan_requests, is_last=True),),
+    Play.REFRESH: (
         Row(Stage.DESCRIBE, _describe_before(examination.plan_last_examination)),
         Row(Stage.EXAMINE, examination.plan_last_examination),
     ),
@@ -163,16 +171,9 @@ def list_hosts(change: Change, play: Play) -> list[str]:
     plan = plan_next(change, play)
     if plan.row is None or plan.row.is_last:
         return list(plan.requests)
-    reached = change.reached_hosts
-    directors = change.directors
-    if play is Play.PREPARE:  # the first host asks those outside the play
-        return [host for host in reached if host in directors or _may_need_settings(change, host) or host == reached[0]]
-    if play is Play.SETTLE:
-        return [host for host in reached if host in directors]
     if play is Play.JUDGE:
         return list(examination.plan_comparison(change))
-    return reached
-
-
-def _may_need_settings(change: Change, host: str) -> bool:
-    return host in change.servers and Stage.PREPARE not in change.servers[host].outcomes
+    if play is Play.REFRESH:
+        return list(examination.plan_last_examination(change))
+    reached, directors = change.reached_hosts, change.directors
+    return [host for host in reached if host in directors] or reached[:1]  # some host must ask those outside the play

@@ -265,7 +265,7 @@ def test_the_forecast_comes_before_the_first_change():
     change = plan(make_cluster(BALANCER, pair()), servers={"r1": Server()})
     first = stages.plan_next(change, stages.Play.PREPARE)
     assert first.row.stage is Stage.FORECAST
-    assert stages.plan_next(change, stages.Play.PREPARE, first.position).row.stage is Stage.PREPARE
+    assert stages.list_hosts(change, stages.Play.ADD) == ["r1"]
     assert not stages.list_hosts(plan(make_cluster(BALANCER, BALANCER)), stages.Play.PREPARE)
 
 

@@ -260,7 +260,7 @@ FAULTS = {
     ),
     "servers wait for all clusters": (
         lambda patch: replace_stage(
-            patch, stages.Play.PREPARE, preparation.plan_new_settings, prepare_no_server_unless_all_clusters_are_known
+            patch, stages.Play.ADD, preparation.plan_new_settings, prepare_no_server_unless_all_clusters_are_known
         ),
         "a change was blocked|no rollback|half-finished",
     ),

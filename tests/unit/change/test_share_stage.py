@@ -32,6 +32,6 @@ LEFT_OUT = {"is_selected": False, "inspected": None, "wants_agent": False}
 def test_a_director_gets_the_drains_that_it_may_have_missed(d1, d2, asked):
     director = Director(inspected=DirectorStanding("new", "agent"), revision="new", wants_agent=True)
     cluster = Cluster({"d1": replace(director, **d1), "d2": replace(director, **d2)})
-    (row,) = (row for row in stages.PLAYS[stages.Play.PREPARE] if row.stage is Stage.SHARE)
+    (row,) = (row for row in stages.PLAYS[stages.Play.SUPPLY] if row.stage is Stage.SHARE)
     requests = row.plan(Change(Kind.SITE, {"default": cluster}))
     assert {host: list(request.hosts) for host, request in requests.items()} == asked
