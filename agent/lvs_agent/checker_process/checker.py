@@ -19,7 +19,7 @@ from typing import (
 )
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from .. import realtime
 from ..checks import certificates_io

@@ -15,7 +15,7 @@ from typing import (
     Callable,
 )
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from ..checks.path_io import Paths
 from ..ipc import handover_file as handover

@@ -19,9 +19,10 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import floating_units
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.floating_units_io import find_permits, stop_units
 from ansible_collections.lvs.cluster.plugins.module_utils.health import file_rules
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from ..ipc import handover_file, messages
 from ..ipc.child_loop import follow_parent, freeze_heap

@@ -9,11 +9,12 @@ import os
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ..problems.catalogue import BY_NAME
 from ..text import from_octets
 from . import file_io, output
 
 if TYPE_CHECKING:
-    from ..conf import model
+    from ..conf import Finding, model
     from ..interfaces import Run
 
 RUNS_ANYHOW = 5  # keepalived's exit status for "errors, but it will run"
@@ -38,11 +39,25 @@ def refusals(run: Run, staged: str, path: str, text: str, engine: str) -> tuple[
     warnings = [
         line for _level, code, line in shown if code in ("missing-script", "unusable-script", "no-packet-filter")
     ]
+    errors += _list_newly_forbidden(findings, path)
     if engine == "keepalived" and not errors:
         refused, odd = _keepalived(run, staged, path, reading.document)
         errors += refused
         warnings += odd
     return [output.masked_as_in(line, text) for line in errors], [output.masked_as_in(line, text) for line in warnings]
+
+
+def _list_newly_forbidden(findings: Sequence[Finding], path: str) -> list[str]:
+    """Name the scripts that enable_script_security forbids, unless it does in the present file `path` too.
+
+    An engine would go on without them. The preflight cannot see those of included files, or those that a play installs.
+    """
+    from ..conf.files_io import read_file  # noqa: PLC0415
+    from ..conf.rules.machine import FORBIDDEN  # noqa: PLC0415
+
+    forbidden = [one.message for one in findings if one.code == "unusable-script" and FORBIDDEN in one.message]
+    known = {one.message for one in read_file(path).findings} if forbidden and os.path.exists(path) else set()
+    return [f"{message}\n  help: {BY_NAME['unsafe-script'].remedy}" for message in forbidden if message not in known]
 
 
 def scripts_refused(path: str, scripts: Sequence[str]) -> list[str]:

@@ -42,6 +42,7 @@ from . import (
     present_file,
     rule_checks,
     ruleset,
+    scripts_io,
     server_checks,
 )
 from .records import Finding, Member, format_endpoint, identify_service, list_addresses, list_floating_ports
@@ -104,7 +105,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
     revision, file_findings = _read_revision(options.path, digest)
     findings += file_findings
     is_floating = all(service["address"] in virtual for service in expected["services"])
-    connections = _count_connections(expected)
+    connections, present_words = _count_connections(expected), present_file.list_words(text)
     return links, {
         "engine": engine,
         "revision": revision,
@@ -132,7 +133,8 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "resets": moves.read_moves(status)["reset"],
         "dns_servers": from_dns,
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
-        "inherited": director_checks.list_inherited(expected, facts, present_file.list_words(text)),
+        "inherited": director_checks.list_inherited(expected, facts, present_words),
+        "unsafe_scripts": list(scripts_io.check_root_scripts(expected, present_words)),
         "new_servers": new_servers,
         "findings": findings,
     }

@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 
 from ..conf import model
 from ..conf.model import effective, track_check
 from ..conf.model.services import list_services
+from ..conf.rules.global_defs import scripts
+from ..conf.rules.scripts import owner
 from ..service_key import ServiceKey
 from . import client_checks
 from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
@@ -28,12 +31,14 @@ DEFAULTS = (
     "drain_timeout",
 )
 """Those in `keywords` of a router or a service that the short form chooses, unless the user does."""
+_INTERPRETER = re.compile(r"(.*/)?(env|(ba|da|k|z)?sh|python|perl|ruby|php|node)[0-9.]*")
 
 
 def derive(document: model.Document) -> Requirements:
     """The expectations of one director."""
     settings = effective.global_defs(document)
     routes = [*document.static_routes, *(route for one in document.vrrp_instances for route in one.virtual_routes)]
+    root_scripts = list(_list_root_scripts(document)) if settings.enable_script_security else []
     return {
         "routers": [_derive_router(document, instance) for instance in document.vrrp_instances],
         "services": [service for server in document.virtual_servers for service in _derive_services(document, server)],
@@ -45,6 +50,8 @@ def derive(document: model.Document) -> Requirements:
             if block.unit
         },
         "scripts": effective.script_programs(document),
+        "root_scripts": list(dict.fromkeys(path for path, _is_default in root_scripts)),
+        "defaults_to_root": list(dict.fromkeys(path for path, is_default in root_scripts if is_default)),
         "ranges": list(_list_ranges(document)),
         "static_addresses": [_normalise(item.address) for item in document.static_ipaddress],
         "modules": _list_modules(document),
@@ -164,6 +171,22 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
         if server.probe is not None:
             service["page"] = client_checks.describe_page(server, server.probe)
         yield service
+
+
+def _list_root_scripts(document: model.Document) -> Iterator[tuple[str, bool]]:
+    """Yield each program that root runs, or passes to an interpreter, and whether script_user is the reason."""
+    settings = effective.global_defs(document)
+    for block, _word, script in scripts(document):
+        if script is None or not script.argv:
+            continue
+        account = script if script.user else owner(settings, block)
+        if account is None or {account.user, account.group}.isdisjoint(("root", "0")):
+            continue
+        for word in (word for word in script.argv if not word.startswith("-")):
+            if word == script.argv[0] or re.fullmatch(r"/\S+", word):
+                yield word, account is settings.script_user
+            if not _INTERPRETER.fullmatch(word):
+                break
 
 
 def _list_ranges(document: model.Document) -> Iterator[tuple[str, str, int]]:

@@ -172,6 +172,8 @@ class Requirements(TypedDict):
     interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
     scripts: the program of each vrrp_script, if it is given by its full path.
+    root_scripts: with enable_script_security, the files that root runs.
+    defaults_to_root: those of them that name no user of their own.
     ranges: protocol, address and port of all services in the ranges of groups, of which `services` has the first only.
     static_addresses: those of static_ipaddress. is_linked: it has a peer link. syncs: it has a sync daemon.
     """
@@ -184,6 +186,8 @@ class Requirements(TypedDict):
     sources: dict[str, str]
     units: dict[str, str]
     scripts: dict[str, str]
+    root_scripts: list[str]
+    defaults_to_root: list[str]
     modules: list[str]
     gateways: list[str]
     routed: bool
@@ -283,6 +287,8 @@ class _OptionalReport(TypedDict, total=False):
     """Those of the running file, by VIP."""
     inherited: list[str]
     """The causes of the findings about a missing interface, address or unit that its present file names too."""
+    unsafe_scripts: list[Finding]
+    """What the preflight says about `root_scripts`."""
     kept: dict[str, list[str]]
     """By service, the addresses of the servers that fail their checks and are kept in service."""
     new_servers: list[str]

@@ -143,6 +143,14 @@ CODES = (
         "make the script begin with #! and belong to root: chown root: FILE; chmod 755 FILE",
     ),
     Code(
+        "unsafe-script",
+        ERROR,
+        Source.PREFLIGHT,
+        "Root would run a script that another user can change.",
+        "let only root write to the script and its directories (chown root: PATH; chmod go-w PATH), or name another"
+        " user for it: `user` in `track`, or `script_user` in global_defs",
+    ),
+    Code(
         "not-root",
         ERROR,
         Source.PREFLIGHT,

@@ -43,6 +43,7 @@ SHARED_FILES = (
     "certificate.py",
     "server_reason.py",
     "signature.py",
+    "script_security_io.py",
     "programs_io.py",
     "quoting.py",
     "text.py",

@@ -38,6 +38,17 @@ def list_destinations(scripts: object) -> list[str]:
     return [_target(script)[0] for script in valid or ()]
 
 
+def skip_protected(paths: Sequence[str], scripts: object) -> list[str]:
+    """Return the paths, with its directory in place of each script that the play installs for root alone to change."""
+    valid = schema.validate(_SCRIPTS, scripts or [], "director_scripts")[0]
+    protected = set()
+    for dest, state in map(_target, valid or ()):
+        others_write = 0o002 if state["group"] == "root" else 0o022
+        if state["owner"] == "root" and not int(str(state["mode"])) & others_write:
+            protected.add(dest)
+    return [posixpath.dirname(path) if path in protected else path for path in paths]
+
+
 def find_crlf(scripts: Sequence[Mapping[str, Any]], programs: Collection[str]) -> tuple[list[str], list[str]]:
     """Return errors and warnings about scripts that cannot start, because a CR ends the name of their interpreter.
 

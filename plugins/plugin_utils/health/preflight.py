@@ -39,7 +39,8 @@ def check_cluster(survey: Survey, engines: Mapping[str, str]) -> list[Finding]:
     """Return the errors that refuse the play, and warnings. engines: the one that it installs on each director."""
     problems = [*_check_prerequisites(survey, engines), *_check_new_addresses(survey), *_check_new_servers(survey)]
     problems += vrids.check_vrids(survey)
-    for host in survey.directors:
+    for host, report in survey.directors.items():
+        problems += [Finding(*row).on(host) for row in report.get("unsafe_scripts", ())]
         refusal = handover.plan_handover(survey, host, engines.get(host, "agent"), engines).refusal
         if refusal:
             problems.append(refusal.on(host))

@@ -15,7 +15,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, director_scripts
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import has_key
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import find_type
 
 if TYPE_CHECKING:
@@ -56,6 +58,10 @@ def describe_clusters(
         if all(host in documents for host in hosts)
     }
     for cluster in clusters.values():
+        for director, expected in cluster["directors"].items():
+            if expected["root_scripts"] and cluster["digests"].get(director):
+                installed = plain(inventory.variables(director).get("director_scripts"))
+                expected["root_scripts"] = director_scripts.skip_protected(expected["root_scripts"], installed)
         # A skipped director has no digest, and its configuration may be unreadable.
         host = next((host for host, digest in cluster["digests"].items() if digest), None)
         if host is not None and inventory.is_short(host):
@@ -81,7 +87,7 @@ def _list_written(description: Any, files: Iterable[Requirements]) -> dict[str, 
             places[vip] = [common, [item for item in vips if _names_address(item, vip)] or vips]
         for service in (one for one in file["services"] if one["name"] not in places):
             places[service["name"]] = [item for item in services if _is_item_of(item, service)] or services
-    return {name: [word for word in expectations.DEFAULTS if _has_key(place, word)] for name, place in places.items()}
+    return {name: [word for word in expectations.DEFAULTS if has_key(place, word)] for name, place in places.items()}
 
 
 def _names_address(value: object, address: str) -> bool:
@@ -94,12 +100,6 @@ def _is_item_of(item: object, service: Service) -> bool:
     kind, addresses = find_type(item), item.get("vip") or item.get("address")
     ports = as_list(item.get("port", kind.port if kind else None))
     return str(service["port"]) in map(str, ports) and (not addresses or _names_address(addresses, service["address"]))
-
-
-def _has_key(value: object, key: str) -> bool:
-    if isinstance(value, dict):
-        return key in value or _has_key(list(value.values()), key)
-    return isinstance(value, list) and any(_has_key(item, key) for item in value)
 
 
 class Survey:

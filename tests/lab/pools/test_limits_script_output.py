@@ -7,7 +7,7 @@ from __future__ import annotations
 import select
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 from limit_trials import Row, edge_and_beyond, trying
 
 from lvs_agent.notify import output

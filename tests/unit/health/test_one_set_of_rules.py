@@ -34,7 +34,7 @@ ONLY_IN_PLAYS = {
     "it judges the choice of keepalived as engine": "agent-only announced-engine",
     "it judges the sysctls that the role sets": "udp-weakens-tcp",
     "it judges the play itself": "include-not-read not-root probe-host-failed yaml-syntax",
-    "it compares the time before and after a change": "adverts-changed no-successor server-lost service-lost",
+    "it compares the time before and after a change": "adverts-changed no-successor server-lost service-lost unsafe-script",
     "it judges revisions, which only plays make": "change-pending file-edited not-applied",
     "it compares the reports of several directors": "no-backup overrides-differ",
     "only the inventory tells a stranger from a director; `segment` reports unknown-holder": "address-in-use",

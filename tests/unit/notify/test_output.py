@@ -8,7 +8,7 @@ import os
 import select
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from lvs_agent.notify import output
 from lvs_agent.notify.scripts import NOT_STARTED, TIMED_OUT, Job, Scripts

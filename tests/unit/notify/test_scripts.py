@@ -15,7 +15,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import insecure
+from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from lvs_agent.notify import helper
 from lvs_agent.notify import scripts as scripts_of

@@ -11,6 +11,7 @@ from unittest import mock
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import advice, check, derive, director_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import export, members
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.expansion import expand
@@ -66,6 +67,41 @@ def test_a_check_expands_the_short_form_once_and_leaves_the_result_unchanged(cas
     survey.describe_clusters(checked.documents, known, dict.fromkeys(checked.documents, "digest"))
     assert derive.expand(case["short"], "d2", known).config == case["long"]
     assert counted.call_count == 1
+
+
+@pytest.mark.parametrize(
+    ("service", "beside"),
+    [
+        (None, "track: {script: /opt/x}"),
+        (None, "notify_master: /opt/x"),
+        (None, "acquire: /opt/x"),
+        (None, "global_defs: {startup_script: /opt/x}"),
+        ("quorum_down: /opt/x", ""),
+        ("MISC_CHECK: {misc_path: /opt/x}", ""),
+    ],
+)
+def test_root_runs_only_scripts_that_nobody_else_can_change(service, beside):
+    assert expectations.derive(document(cluster(service, beside)))["root_scripts"] == ["/opt/x"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "secure", "user"),
+    [("script_user: shop", True, "shop"), ("enable_script_security: false", False, None)],
+)
+def test_the_user_decides_about_the_security_of_scripts(settings, secure, user):
+    written = document(cluster(None, f"notify: /opt/x, global_defs: {{{settings}}}")).global_defs
+    assert (bool(written.enable_script_security), written.script_user and written.script_user.user) == (secure, user)
+
+
+@pytest.mark.parametrize(
+    ("options", "examined"), [({}, "/opt"), ({"owner": "shop"}, "/opt/x"), ({"mode": "0777"}, "/opt/x")]
+)
+def test_a_script_that_the_play_gives_to_root_is_not_judged_by_its_present_owner(options, examined):
+    scripts = [{"dest": "/opt/x", "content": "#!/bin/sh", **options}]
+    known = with_networks(cluster(None, "notify: /opt/x"), director_scripts=scripts)
+    documents = check.check_cluster(["d1", "d2"], known).documents
+    (described,) = survey.describe_clusters(documents, known, dict.fromkeys(documents, "digest")).values()
+    assert described["directors"]["d1"]["root_scripts"] == [examined]
 
 
 def test_every_type_has_a_promised_expansion():

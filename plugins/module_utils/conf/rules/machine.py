@@ -22,12 +22,13 @@ from dataclasses import replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
 
+from ...script_security_io import DEFAULT_USER, has_acl, insecure
+
 if TYPE_CHECKING:
     from ..kinds.values import Script, UserGroup
 
-DEFAULT_USER = "keepalived_script"
-"""The user for scripts without a user if script_user is not set. If this user does not exist, they run as root."""
 HAS_CRLF = "has Windows line ends (CRLF), so its interpreter is not found"
+FORBIDDEN = "enable_script_security: "
 _HEAD_SIZE = 256  # the number of bytes of a script that are read
 
 
@@ -88,31 +89,6 @@ class Machine:
         return script if resolved == program else replace(script, argv=(resolved, *script.argv[1:]))
 
 
-def insecure(path: str) -> str | None:
-    """Why root must not run `path` with enable_script_security. None if only root can write to every part of the path.
-
-    Symbolic links are followed, and the directories that contain the links are checked too.
-    """
-    for absolute in dict.fromkeys((os.path.abspath(path), os.path.realpath(path))):
-        parts = absolute.split("/")
-        for end in range(1, len(parts) + 1):
-            element = "/".join(parts[:end]) or "/"
-            try:
-                status = os.lstat(element)
-            except OSError as error:
-                return f"{element}: {error.strerror}"
-            if stat.S_ISLNK(status.st_mode):
-                continue  # its directory was already checked, and its target is part of the real path
-            if status.st_uid != 0:
-                return f"{element} belongs to user {status.st_uid}"
-            sticky = stat.S_ISDIR(status.st_mode) and status.st_mode & stat.S_ISVTX
-            if status.st_mode & stat.S_IWOTH and not sticky:
-                return f"{element} is writable by all users"
-            if status.st_mode & stat.S_IWGRP and status.st_gid != 0 and not sticky:
-                return f"{element} is writable by group {status.st_gid}"
-    return None
-
-
 def _owner(owner: UserGroup | None, *, secure: bool) -> _User:
     """The user for a script without one. Raises KeyError with the reason if there is none."""
     if owner is not None:
@@ -167,7 +143,7 @@ def _refusal(path: str, user: _User, *, secure: bool) -> Refusal | None:
         return Refusal(f"user {user.name} may not run {path}")
     as_root = not user.uid or not user.gid or (status.st_mode & stat.S_ISUID and not status.st_uid)
     unsafe = insecure(path) if secure and as_root else None
-    return Refusal(f"enable_script_security: {unsafe}") if unsafe else _no_program(path)
+    return Refusal(FORBIDDEN + unsafe) if unsafe else _no_program(path)
 
 
 def _may_run(path: str, user: _User) -> bool:
@@ -187,15 +163,7 @@ def _may_use(path: str, user: _User, *, everybody: bool = False) -> bool:
     if user.uid == 0:
         return not everybody or bool(status.st_mode & 0o111)
     shift = 6 if status.st_uid == user.uid else 3 if status.st_gid == user.gid else 0
-    return bool(status.st_mode >> shift & 1) or _has_acl(path)
-
-
-def _has_acl(path: str) -> bool:
-    """Whether the file has an access control list. The decision is then left to the kernel."""
-    try:
-        return "system.posix_acl_access" in os.listxattr(path)
-    except OSError:
-        return False
+    return bool(status.st_mode >> shift & 1) or has_acl(path)  # the kernel decides then
 
 
 def _no_program(path: str) -> Refusal | None:

@@ -18,6 +18,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds.lines import ScriptLine
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.keys import find_keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
     connections,
@@ -27,12 +29,29 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     services,
     vips,
 )
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, list_keywords
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    has_key,
+    list_keywords,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 _LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
+_SCRIPT_KEYS = frozenset(
+    key
+    for block in (
+        model.GlobalDefs,
+        model.VrrpInstance,
+        model.VrrpScript,
+        model.VirtualServer,
+        model.RealServer,
+        model.MiscCheck,
+    )
+    for key, (keyword, _check, _is_legacy) in find_keys(block).by_name.items()
+    if isinstance(keyword.kind, ScriptLine)
+)
 
 
 class Expansion(NamedTuple):
@@ -69,9 +88,21 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
     for service in wanted:
         services.add_service(reading, config, service, "NAT" if gateways else "DR")
     connections.add_settings(config, [service.kind for service in wanted])
+    _secure_scripts(config, description)
     derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
     warnings = list(dict.fromkeys(reading.warnings))
     return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived, warnings)
+
+
+def _secure_scripts(config: Block, description: Block) -> None:
+    """Let root run none of the user's scripts that another user can change.
+
+    With enable_script_security, a script needs a user, so root is named. Whoever writes that keyword also decides that.
+    """
+    settings = config.get("global_defs") or {}
+    has_scripts = has_key(description, "MISC_CHECK", *_SCRIPT_KEYS)
+    if has_scripts and isinstance(settings, dict) and "enable_script_security" not in settings:
+        config["global_defs"] = {"enable_script_security": True, "script_user": "root", **settings}
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:

@@ -82,11 +82,11 @@ def get_options(written: Block, word: str) -> Block:
     return options if isinstance(options, dict) else {}
 
 
-def has_key(value: object, key: str) -> bool:
-    """Return whether a mapping, or any mapping inside it, has this key."""
+def has_key(value: object, *keys: str) -> bool:
+    """Return whether a mapping, or any mapping inside it, has one of these keys."""
     if isinstance(value, dict):
-        return key in value or any(has_key(part, key) for part in value.values())
-    return isinstance(value, (list, tuple)) and any(has_key(part, key) for part in value)
+        return not value.keys().isdisjoint(keys) or has_key(list(value.values()), *keys)
+    return isinstance(value, (list, tuple)) and any(has_key(part, *keys) for part in value)
 
 
 def is_on(value: object) -> bool:
