@@ -59,6 +59,14 @@
         version: "{{ lvs_checked.directors[inventory_hostname].version }}"
       register: lvs_health_first
 
+    - name: Choose the timers again if a director lacks nft
+      ansible.builtin.include_tasks: tasks/without_nft.yml
+      vars:
+        lvs_nft_result: "{{ lvs_health_first }}"
+      when: >-
+        ansible_play_hosts | map('extract', hostvars) | selectattr('lvs_health_first.report.director.nft', 'defined')
+        | rejectattr('lvs_health_first.report.director.nft', 'eq', 'present') | list | length > 0
+
     - name: Choose the order
       lvs.cluster.cluster_verdict:
         step: maintenance

@@ -49,6 +49,16 @@
     - name: Examine the hosts
       ansible.builtin.import_tasks: tasks/probe.yml
 
+    - name: Choose the timers again if a director lacks nft
+      ansible.builtin.include_tasks: tasks/without_nft.yml
+      vars:
+        lvs_nft_result: "{{ lvs_health_probed }}"
+      when:
+        - lvs_verify_other_revisions | length > 0
+        - >-
+          lvs_checked.directors | map('extract', hostvars) | selectattr('lvs_health_probed.report.director.nft', 'defined')
+          | rejectattr('lvs_health_probed.report.director.nft', 'eq', 'present') | list | length > 0
+
     - name: Judge the cluster configuration
       ansible.builtin.import_tasks: tasks/verdict.yml
       when: lvs_verify_other_revisions | length == 0

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The first plays of `site` and `upgrade`. They change nothing, and refuse a cluster for a fault that no play can repair.
+# The first plays of `site` and `upgrade`. They refuse a cluster for a fault that no play can repair, and change nothing until then.
 - name: Check the clusters on the controller
   # A play without hosts would pass. With a filter here, Ansible loads its filters once instead of in each task.
   hosts: "{{ 'all' if groups['all'] | length > 0 else undef('the inventory has no host') if ansible_limit is defined else 'localhost' }}"
@@ -60,7 +60,8 @@
         real_server: "{{ lvs_health_real_server }}"
       register: lvs_health_first
 
-    - name: Check that the play can succeed
+    - &preflight
+      name: Check that the play can succeed
       lvs.cluster.cluster_verdict:
         step: preflight
         expected: "{{ lvs_health_expected }}"
@@ -70,3 +71,38 @@
         partial: true
       register: lvs_health_preflight
       run_once: true
+
+# It has hosts only if a director lacks nft. As in the first play, only the tasks have tags, because cluster_check reads the play's.
+- name: Provide nft where it is missing
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'nftables') }}"
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  vars_files: [../vars/health.yml]
+  tasks:
+    - name: Provide nft
+      tags: always
+      block:
+        - name: Install nftables, unless that has just failed
+          when:
+            - inventory_hostname in lvs_health_preflight.lacks_nft
+            - lvs_health_first.report.director.nft == 'missing'
+            - director_state | default('present') != 'absent'
+            - "'directors' in lvs_checked.tags"
+          block:
+            - name: Run the role's tasks for nftables
+              ansible.builtin.import_role:
+                name: lvs.cluster.director
+                tasks_from: nftables
+
+            - name: Correct the director's report
+              ansible.builtin.set_fact:
+                lvs_health_first: >-
+                  {{ lvs_health_first | combine({'inspection': {}})
+                  | combine({'report': {'director': {'nft': 'unavailable' if lvs_lacks_nft | bool else 'present'}}}, recursive=true) }}
+
+        - name: Choose the timers again
+          ansible.builtin.import_tasks: ../tasks/without_nft.yml
+          vars:
+            lvs_nft_result: "{{ lvs_health_first }}"
+
+        - *preflight

@@ -15,6 +15,7 @@
       accepted: "{{ lvs_accept_regressions | default([]) if hostvars[inventory_hostname].lvs_accept_regressions is undefined else [] }}"
     lvs_changes_directors: false
     lvs_changes_servers: false
+    lvs_lacks_nft: false
     lvs_outcomes: []
     lvs_plan: {}
     lvs_left: {}

@@ -191,6 +191,9 @@ def _run_preflight(
         "holders": holders,
         "pending": [host for survey in surveys for host in preflight.list_pending(survey)],
         "refused": {name: _render(problems[name]) for name in refused},
+        "lacks_nft": [
+            host for one in surveys if one.name not in refused for host in preflight.list_lacking_nft(one, engines)
+        ],
         "warnings": [problem.render() for name, found in problems.items() if name not in refused for problem in found],
         **_record_baseline(surveys, warned),
     }

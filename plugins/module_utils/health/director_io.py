@@ -64,6 +64,8 @@ REMOVAL_TIMEOUT = 15.0
 """Seconds that the health checks get to take out a server that has just failed."""
 SESSION_TIMEOUT, RECHECK_TIMEOUT = 10.0, 1.0
 """Seconds for a BGP session to come up after a change, and otherwise for a busy BIRD to respond."""
+NO_NFTABLES_MARKER, INSTALL_PAUSE = "/run/lvs-cluster-no-nftables", 3600
+"""The role touches that file, and for so many seconds no play waits for the package manager again."""
 UNIT_DIRECTORY = "/etc/systemd/system"
 ENGINE_PROGRAMS = {"lvs-agent": "agent", "keepalived": "keepalived"}
 
@@ -135,9 +137,18 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
         "inherited": director_checks.list_inherited(expected, facts, present_words),
         "unsafe_scripts": list(scripts_io.check_root_scripts(expected, present_words)),
+        "nft": "present" if facts.has_nft else "unavailable" if _has_install_failed() else "missing",
         "new_servers": new_servers,
         "findings": findings,
     }
+
+
+def _has_install_failed() -> bool:
+    """Return whether the role has lately failed to install nftables."""
+    try:
+        return time.time() - os.stat(NO_NFTABLES_MARKER).st_mtime < INSTALL_PAUSE
+    except OSError:
+        return False
 
 
 def find_engine() -> str:

@@ -10,7 +10,7 @@ Long because this is their one declaration.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypedDict
 
 from .. import network
 from ..problems import declaration, finding
@@ -289,6 +289,8 @@ class _OptionalReport(TypedDict, total=False):
     """The causes of the findings about a missing interface, address or unit that its present file names too."""
     unsafe_scripts: list[Finding]
     """What the preflight says about `root_scripts`."""
+    nft: Literal["present", "missing", "unavailable"]
+    """unavailable: it is missing, and a play has lately failed to install it."""
     kept: dict[str, list[str]]
     """By service, the addresses of the servers that fail their checks and are kept in service."""
     new_servers: list[str]

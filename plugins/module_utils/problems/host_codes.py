@@ -40,7 +40,7 @@ CODES = (
         "nft-missing",
         ERROR,
         Source.HOST | Source.PREFLIGHT,
-        "A director lacks the program nft, which `snat` and `ports` need.",
+        "A director lacks the program nft, and no play could install it. `snat`, `ports` and short timers need it.",
         "install the package nftables",
     ),
     Code(

@@ -127,19 +127,19 @@ def needs_facts(host: str, inventory: Inventory) -> bool:
 def _expand_selected(
     selected: Block, host: str, inventory: Inventory, path: str, engine: str | None
 ) -> expansion.Expansion:
-    """Directors must agree on timers and schedulers, so one with keepalived decides for all.
+    """Directors must agree on timers and schedulers, so one with keepalived or without nft decides for all.
 
     Directors with the same configuration share the result, so nobody may change it.
     """
     if not keys.is_short(selected):
         return expansion.Expansion(selected, [], {}, [])
-    engines = [inventory.variables(director).get("director_engine") for director in inventory.directors(host)]
-    has_keepalived = "keepalived" in (engine, *engines)
-    key = (repr(selected), path, has_keepalived)
-    if key not in inventory.expansions:
+    members = [inventory.variables(director) for director in inventory.directors(host)]
+    has_keepalived = "keepalived" in (engine, *(member.get("director_engine") for member in members))
+    lacks_nft = any(habits.truth(member.get("lvs_lacks_nft", False)) for member in members)
+    if (key := (repr(selected), path, has_keepalived, lacks_nft)) not in inventory.expansions:
         if error := size_limit.find_error(selected, path, inventory):
             return expansion.Expansion({}, [error], {}, [])
-        inventory.expansions[key] = expansion.expand(selected, path, has_keepalived=has_keepalived)
+        inventory.expansions[key] = expansion.expand(selected, path, has_keepalived=has_keepalived, lacks_nft=lacks_nft)
     return cast("expansion.Expansion", inventory.expansions[key])
 
 

@@ -43,7 +43,7 @@ class Inventory:
     directors_group: str = DIRECTORS
     real_servers_group: str = REAL_SERVERS
     uses_facts: bool = True
-    expansions: dict[tuple[str, str, bool], Any] = field(default_factory=dict, compare=False)
+    expansions: dict[tuple[str, str, bool, bool], Any] = field(default_factory=dict, compare=False)
     """Where derive.py keeps the long form of each configuration that it has expanded."""
 
     def every_director(self) -> list[str]:

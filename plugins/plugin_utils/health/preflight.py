@@ -22,6 +22,10 @@ if TYPE_CHECKING:
     )
 
 _NOT_LISTENING = ("no-listener", "bound-elsewhere")
+_WITHOUT_NFT = (
+    "nft is missing and could not be installed, so a move of a VIP can reset connections; the short form therefore"
+    " gives this cluster neither short timers nor a failback"
+)
 
 
 def check_privileges(reports: Mapping[str, Report]) -> list[Finding]:
@@ -39,6 +43,9 @@ def check_cluster(survey: Survey, engines: Mapping[str, str]) -> list[Finding]:
     """Return the errors that refuse the play, and warnings. engines: the one that it installs on each director."""
     problems = [*_check_prerequisites(survey, engines), *_check_new_addresses(survey), *_check_new_servers(survey)]
     problems += vrids.check_vrids(survey)
+    for host in list_lacking_nft(survey, engines):
+        if survey.directors[host]["nft"] == "unavailable" and not _needs_nft(survey.directors[host]):
+            problems.append(Finding(WARNING, "nft-missing", _WITHOUT_NFT, "install the package nftables").on(host))
     for host, report in survey.directors.items():
         problems += [Finding(*row).on(host) for row in report.get("unsafe_scripts", ())]
         refusal = handover.plan_handover(survey, host, engines.get(host, "agent"), engines).refusal
@@ -56,6 +63,19 @@ def list_pending(survey: Survey) -> list[str]:
     return pending
 
 
+def list_lacking_nft(survey: Survey, engines: Mapping[str, str]) -> list[str]:
+    """Return the directors that lack nft, and would use it. keepalived does only for `snat` and `ports`."""
+    return [
+        host
+        for host, report in survey.directors.items()
+        if report.get("nft", "present") != "present" and (engines.get(host, "agent") == "agent" or _needs_nft(report))
+    ]
+
+
+def _needs_nft(report: DirectorReport) -> bool:
+    return any(Finding(*row).code == "nft-missing" for row in report["findings"])
+
+
 def list_silent(survey: Survey) -> list[str]:
     """Return the VIPs for which the directors have asked, and no host has responded."""
     asked = {address for report in survey.directors.values() for address in report["neighbours"]["answers"]}
@@ -70,7 +90,8 @@ def _check_prerequisites(survey: Survey, engines: Mapping[str, str]) -> Iterator
     for host, report in survey.directors.items():
         keeps_agent = report["engine"] == engines.get(host, "agent") == "agent"
         for finding in survey.list_findings(report["findings"]):
-            if finding.code not in PREREQUISITES:
+            is_repaired = finding.code == "nft-missing" and report.get("nft") in ("missing", "present")
+            if finding.code not in PREREQUISITES or is_repaired:
                 continue
             if keeps_agent and _is_inherited(finding, report):
                 yield finding._replace(level=WARNING).on(host)

@@ -3,7 +3,7 @@
 """The commands of the Start pages and of daily work, on hosts that have only what the roles install: `make plays`.
 
 The lab's image has tools that a user's host lacks, so their programs are taken away first. A package is put back only
-where the manual names it: for good by the quick start, and otherwise for the commands of the same paragraph.
+where the manual names it, for the commands of the same paragraph.
 Tests follow one another; `-s` shows the output.
 """
 
@@ -53,6 +53,17 @@ for package in {" ".join(TOOLS)}; do
   rm $files
 done
 """
+PACK_NFTABLES = """
+set -e; mkdir -p /var/tmp/mirror/tree/DEBIAN; cd /var/tmp/mirror
+dpkg -L nftables | grep -v /usr/share | tar ch --no-recursion -T - | tar x -C tree
+dpkg -s nftables | grep -E '^(Package|Version|Architecture|Maintainer|Depends|Description):' > tree/DEBIAN/control
+for script in postinst postrm; do cp /var/lib/dpkg/info/nftables.$script tree/DEBIAN/$script; done
+dpkg-deb -b tree nftables.deb
+{ cat tree/DEBIAN/control; echo Filename: ./nftables.deb; stat -c 'Size: %s' nftables.deb
+  sha256sum nftables.deb | sed 's/ .*//; s/^/SHA256: /'; } > Packages
+rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/var/tmp/mirror ./' > /etc/apt/sources.list
+"""
+"""The hosts reach no package server, so a director gets a mirror with the one package that the role installs."""
 SITE = "ansible-playbook -i inventory.yml lvs.cluster.site"
 ON_OWN_MACHINE = ("ansible", "curl ", "pip ", "python3 -m venv ")
 VALUES = {
@@ -116,7 +127,7 @@ def list_guide():
 
 
 def list_packages(text):
-    return tuple(name for name in re.findall(r"package\s+`(.+?)`", text) if name in TOOLS)
+    return tuple(name for name in re.findall(r"package\s+`(.+?)`", text) if name in TOOLS and name != "nftables")
 
 
 def list_commands(place, programs):
@@ -147,10 +158,8 @@ class Reader:
         self.programs = {"lvs-agent", "ansible", "ansible-playbook"}
         self.programs.update(cluster.ssh("d1", "ls /usr/bin /usr/sbin").stdout.split())
         for name in cluster.hosts:
-            cluster.ssh(name, TAKE_AWAY)
-        for name in ("d1", "d2"):
-            for package in list_packages(pages.read(QUICK_START)):
-                cluster.ssh(name, f"tar xPf {SHELF}/{package}.tar")
+            is_director = name.startswith("d")
+            cluster.ssh(name, f"{PACK_NFTABLES}{TAKE_AWAY}dpkg --purge nftables" if is_director else TAKE_AWAY)
         for name in ("r1", "r2"):
             cluster.ssh(name, "systemctl start web")
         self.user = pages.installed(cluster, home, "")
@@ -254,6 +263,11 @@ def test_the_roles_have_installed_no_tool(reader):
     assert found == ""
 
 
+def test_the_role_has_installed_nft_and_enabled_no_service_for_it(reader):
+    script = "command -v nft; systemctl is-enabled nftables; systemctl is-active nftables; :"
+    assert reader.run("d2", script).split() == ["/usr/sbin/nft", "disabled", "inactive"]
+
+
 def test_the_status_ends_clean(reader):
     becomes(lambda: reader.run("d1", "lvs-agent status | grep '^!'; :"), "", SETTLED)
 
@@ -262,3 +276,15 @@ def test_the_quick_start_uninstalls(reader):
     (options,) = re.findall(r"`(-e director_state=absent.*?)`", pages.read("upgrade#uninstall"))
     reader.user.type(f"{SITE} {options}")
     assert reader.run("d1", "ip address show to 192.168.140.140") == ""
+
+
+def test_one_director_that_cannot_get_nft_ends_the_short_timers_of_all(reader):
+    reader.run("d2", "dpkg --purge nftables; rm /var/tmp/mirror/nftables.deb")
+    output = reader.user.type(SITE)
+    assert "d2: warning[nft-missing]" in output
+    assert "the default of advert_int will change from 0.2 to 1" in output
+    assert reader.run("d1", "grep -c -e 'advert_int 1$' -e nopreempt /etc/keepalived/keepalived.conf") == "2\n"
+    output = reader.user.type(SITE)
+    assert not any(pages.changes(output).values())
+    assert "(item=False)" not in output, "it has asked the package manager again"
+    assert "not-applied" not in reader.user.type(SITE.replace("site", "verify"))

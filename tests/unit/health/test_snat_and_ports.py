@@ -73,3 +73,22 @@ def test_a_server_needs_the_address_and_the_single_ports(on_lo, ports, codes):
 def test_the_verdict_connects_to_the_port_of_the_agents_own_checks_but_to_no_database(check, port):
     text = f"virtual_server {VIP} 80 {{\nreal_server 192.0.2.11 80 {{\n@lvs_agent {check} {{\n@lvs_agent }}\n}}\n}}\n"
     assert expect(text)["services"][0]["servers"][0]["check_port"] == port
+
+
+@pytest.mark.parametrize(
+    ("text", "nft", "engine", "is_lacking", "levels"),
+    [
+        (SNAT, "missing", "keepalived", True, []),
+        (SNAT, "present", "agent", False, []),  # just installed
+        (SNAT, "unavailable", "agent", True, ["error"]),
+        (router(), "unavailable", "agent", True, ["warning"]),
+        (router(), "missing", "keepalived", False, []),
+    ],
+)
+def test_a_lack_of_nft_counts_only_when_the_play_has_failed_to_install_it(text, nft, engine, is_lacking, levels):
+    cluster = Cluster(text)
+    findings = check_director(cluster.expected, WITHOUT_RULES._replace(has_nft=False, firewall=None))
+    cluster.director("d1").update(findings=findings, nft=nft)
+    found = preflight.check_cluster(cluster.survey(), {"d1": engine})
+    assert [one.level for one in found if one.code == "nft-missing"] == levels
+    assert preflight.list_lacking_nft(cluster.survey(), {"d1": engine}) == ["d1"] * is_lacking

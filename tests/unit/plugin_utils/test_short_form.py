@@ -104,6 +104,15 @@ def test_a_script_that_the_play_gives_to_root_is_not_judged_by_its_present_owner
     assert described["directors"]["d1"]["root_scripts"] == [examined]
 
 
+@pytest.mark.parametrize(("beside", "election"), [("", (1, True)), ("advert_int: 0.2, preempt: true", (0.2, False))])
+def test_one_director_without_nft_ends_the_default_of_short_timers_and_failback_for_all(beside, election):
+    known = with_networks(cluster(beside=beside))
+    lacking = replace(known, variables=lambda host: {**known.variables(host), "lvs_lacks_nft": host == "d2"})
+    for written in check.check_cluster(["d1", "d2"], lacking).documents.values():
+        (instance,) = written.vrrp_instances
+        assert (instance.advert_int, bool(instance.nopreempt)) == election
+
+
 def test_every_type_has_a_promised_expansion():
     assert {service["type"] for case in PROMISED for service in case["short"].get("services", ())} == set(TYPES)
 

@@ -8,8 +8,8 @@
       - {type: http, real_servers: web}
 
 It first reads the values `Vip`, `Track` and `Service`, and then adds their blocks. The result depends only on the
-configuration and the engine, never on a host. It has `auto` for what only a director knows, which derive.py
-fills in together with the values from the inventory.
+configuration, the engine, and whether all directors have nft. It has `auto` for what only a director knows,
+which derive.py fills in together with the values from the inventory.
 """
 
 from __future__ import annotations
@@ -66,8 +66,8 @@ class Expansion(NamedTuple):
     warnings: Sequence[Finding] = ()
 
 
-def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
-    """Return the long form. path: the variable's name. has_keepalived: that is the engine of some director."""
+def expand(description: Block, path: str, *, has_keepalived: bool, lacks_nft: bool = False) -> Expansion:
+    """Return the long form. path: the variable's name. has_keepalived, lacks_nft: that is true of some director."""
     if not keys.is_short(description):
         return Expansion(description, [], {}, [])
     reading = Reading(path, has_keepalived=has_keepalived)
@@ -83,7 +83,10 @@ def expand(description: Block, path: str, *, has_keepalived: bool) -> Expansion:
         every = [*addresses, *gateways]
         balanced = services.find_balanced(wanted, config, [vip.address for vip in every])
         with_snat = services.find_balanced(wanted, config, [vip.address for vip in every], having="snat")
-        marked = [vip._replace(is_balanced=vip.address in balanced, has_snat=vip.address in with_snat) for vip in every]
+        marked = [
+            vip._replace(is_balanced=vip.address in balanced, has_snat=vip.address in with_snat, lacks_nft=lacks_nft)
+            for vip in every
+        ]
         routers.add_routers(reading, config, description, vips.join(marked) if gateways else marked)
     for service in wanted:
         services.add_service(reading, config, service, "NAT" if gateways else "DR")

@@ -57,6 +57,8 @@ class Vip(NamedTuple):
     is_active_active: bool = False
     has_snat: bool = False
     """Whether one of its services may have `snat`."""
+    lacks_nft: bool = False
+    """Whether one of its directors has no nft."""
     place: str = ""
     """Its interface, if an earlier VIP has the same address in another network."""
 
@@ -70,9 +72,9 @@ class Vip(NamedTuple):
         """Whether another director can continue its connections.
 
         Those of a floating IP end on the host, `snat` gives them the director's own address, and a cloud needs seconds
-        to move the VIP.
+        to move the VIP. Without nft, a director resets those that it has not yet heard of.
         """
-        return self.is_balanced and not self.has_snat and not is_on(self.keywords.get("acquire"))
+        return self.is_balanced and not self.has_snat and not self.lacks_nft and not is_on(self.keywords.get("acquire"))
 
     @property
     def keywords(self) -> Block:
