@@ -40,10 +40,9 @@ class PartitionFilter:
         """The nft commands to set the rules. When a set is full, packets pass."""
         table = f"inet {TABLE}"
         # before the filter of a switch, or the two delays would add up
-        lines = [
-            f"add chain {table} own {{ type filter hook output priority -1; policy accept; }}",
-            f"add chain {table} servers {{ type filter hook postrouting priority -1; policy accept; }}",
-        ]
+        lines = [f"add chain {table} own {{ type filter hook output priority -1; policy accept; }}"]
+        if self.servers:  # even an empty chain would cost each forwarded packet
+            lines.append(f"add chain {table} servers {{ type filter hook postrouting priority -1; policy accept; }}")
         for word, kind, wide in _FAMILIES:
             flow, delay = f"{word} daddr . tcp dport", f"{word}_delay"
             for name, seconds in (("young", self.delay), ("seen", MEMORY)):

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -16,7 +17,10 @@ SAMPLE_SIZE = 128
 _BUFFER = 32 * 1024
 _ETHER_TYPES = {4: 0x0800, 6: 0x86DD}
 _PROTOCOL_OFFSETS = {4: 9, 6: 6}
-_LOAD_BYTE, _IF_EQUAL, _RETURN = 0x30, 0x15, 0x06
+_LOAD_WORD, _LOAD_BYTE, _IF_EQUAL, _RETURN = 0x20, 0x30, 0x15, 0x06
+_ETHER_TYPE, _HAS_VLAN_TAG = 0xFFFFF000, 0xFFFFF030
+"""SKF_AD_PROTOCOL and SKF_AD_VLAN_TAG_PRESENT. A tagged frame arrives once more, on the VLAN's own interface."""
+_ETH_P_ALL, _SOL_PACKET, _IGNORE_OUTGOING = 3, 263, 23
 
 
 class Arrival(NamedTuple):
@@ -40,7 +44,7 @@ class Tap:
             for _packet in range(SAMPLE_SIZE):
                 data, (interface, _protocol, kind, *_hardware) = self._sockets[family].recvfrom(2048)
                 datagram = _parse(data, family)
-                if datagram is not None and kind != socket.PACKET_OTHERHOST:
+                if datagram is not None and kind not in (socket.PACKET_OTHERHOST, socket.PACKET_OUTGOING):
                     yield Arrival(interface, datagram)
         except OSError:
             return
@@ -61,15 +65,22 @@ def _parse(data: bytes, family: int) -> packet.Datagram | None:
 
 
 def _open_socket(family: int) -> socket.socket:
+    """Return a socket for all protocols. For one that asks for IP, recent kernels clone every IP packet of the host."""
     kind = socket.SOCK_DGRAM | socket.SOCK_CLOEXEC | socket.SOCK_NONBLOCK
-    sock = socket.socket(socket.AF_PACKET, kind, socket.htons(_ETHER_TYPES[family]))
+    sock = socket.socket(socket.AF_PACKET, kind, socket.htons(_ETH_P_ALL))
     steps = (
         (_LOAD_BYTE, 0, 0, _PROTOCOL_OFFSETS[family]),
         (_IF_EQUAL, 1, 0, packet.PROTOCOL),
-        (_IF_EQUAL, 0, 1, ah.AH),
+        (_IF_EQUAL, 0, 5, ah.AH),
+        (_LOAD_WORD, 0, 0, _ETHER_TYPE),
+        (_IF_EQUAL, 0, 3, _ETHER_TYPES[family]),
+        (_LOAD_WORD, 0, 0, _HAS_VLAN_TAG),
+        (_IF_EQUAL, 0, 1, 0),
         (_RETURN, 0, 0, 2048),
         (_RETURN, 0, 0, 0),
     )
     attach_filter(sock, steps)
+    with contextlib.suppress(OSError):  # since Linux 4.20
+        sock.setsockopt(_SOL_PACKET, _IGNORE_OUTGOING, 1)
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, _BUFFER)
     return sock
