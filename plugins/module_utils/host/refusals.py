@@ -8,7 +8,8 @@ connection, but the client repeats a SYN that got no answer. So the rules drop t
 client reaches the restarted application or another server.
 
 Clients must not hang on a port that stays closed. So only a port that has accepted a connection is silent, and only
-for three seconds after its first refusal, or until it accepts the next one. No client waits for longer either.
+for three seconds after its first refusal, or until it accepts the next one. In a crash loop, a client is refused
+at its first SYN after four and a half seconds.
 
 A firewall that sheds load sends the same refusals, and silence does not help its clients. It shows when a port has
 accepted a connection, and then refuses a waiting client whose SYN has not passed the firewall. Such a port does not
@@ -31,6 +32,8 @@ _ACCEPTANCE = "tcp flags & (syn | ack) == syn | ack"
 _REQUEST = "tcp flags & (syn | ack) == syn"
 _SILENT_FOR = "3s"
 """A client sends its third SYN just after this time, and its fourth may come four seconds later."""
+_PATIENT_FOR = "4500ms"
+"""Since Linux 6.5 a client sends a SYN each second, the sixth after five, which is also a usual connect timeout."""
 _CLOSING_FOR = "100ms"
 """The time within which a SYN is answered. For so long after the first refusal, an accepted connection may be one that
 was under way when the port closed."""
@@ -59,7 +62,7 @@ class Place(NamedTuple):
     admit: str = ""
 
 
-ON_SERVER = Place("postrouting priority 110", "postrouting priority 111", "input priority 2147483646")
+ON_SERVER = Place("postrouting priority 110", "postrouting priority 110", "input priority 2147483646")
 """On the host of the application: after NAT, where a container's answers have the VIP too."""
 ON_DIRECTOR = Place("prerouting priority 0", "forward priority 0")
 """For NAT: before IPVS takes a refusal for the end of the connection. The director's own checks are not forwarded."""
@@ -72,11 +75,7 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
         addresses.setdefault(("ip6" if ":" in address else "ip", port), set()).add(address)
     if not addresses:
         return ()
-    commands = []
-    for chain, hook in place._asdict().items():
-        if hook:
-            commands.append(f"add chain inet {table} {chain} {{ type filter hook {hook}; policy accept; }}")
-            commands.append(f"add rule inet {table} {chain} tcp flags & (syn | rst) == 0 accept")
+    commands = _attach_chains(f"inet {table}", place)
     for family in sorted({family for family, _port in addresses}):
         commands += _follow_ports(f"inet {table}", family)
         client = f"{family} saddr . tcp sport"
@@ -91,15 +90,28 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
     return tuple(commands)
 
 
+def _attach_chains(table: str, place: Place) -> list[str]:
+    """Return the empty chains. Every packet of the host passes their hooks, so only SYNs and resets get further."""
+    hooks = {chain: hook for chain, hook in place._asdict().items() if hook}
+    commands = [
+        f"add chain {table} {hook.split()[0]} {{ type filter hook {hook}; policy accept; }}"
+        for hook in dict.fromkeys(hooks.values())
+    ]
+    for chain, hook in hooks.items():
+        commands.append(f"add chain {table} {chain}")
+        commands.append(f"add rule {table} {hook.split()[0]} tcp flags & (syn | rst) != 0 jump {chain}")
+    return commands
+
+
 def _follow_ports(table: str, family: str) -> list[str]:
     """Return the sets of the ports' states and of the waiting clients, and the rules that keep them."""
     key, client = f"{family} saddr . tcp sport", f"{family} daddr . tcp dport"
     options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
     timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR}
-    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR, patient=_SILENT_FOR, admitted=_CLOSING_FOR)
+    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR, patient=_PATIENT_FOR, admitted=_CLOSING_FOR)
     opened, silent, closing, refusing, waiting, patient, admitted = (f"@{family}_{state}" for state in timeouts)
     fall_silent = f"delete {opened} {{ {key} }} update {closing} {{ {key} }} update {silent} {{ {key} }}"
-    go_on_refusing = f"update {refusing} {{ {key} }} accept"
+    go_on_refusing = f"update {refusing} {{ {key} }} return"
     is_rejected = f"{key} {opened} {client} {waiting} {client} != {admitted}"
     is_withheld = f'{_REFUSAL} oifname != "lo" {key} {silent}'
     return [

@@ -7,6 +7,7 @@ from __future__ import annotations
 import errno
 import select
 import socket
+import time
 
 import pytest
 from netns import SLOWER, becomes, wait
@@ -189,8 +190,9 @@ def test_a_client_that_meets_only_crashes_does_not_hang(lan):
 
     with listen(lan.d1, VIP, 86):
         assert finish(begin(lan.client, VIP, 86)) == (0, False)
-    waiting = begin(lan.client, VIP, 86)
-    assert wait(is_refused, 5) is not None
+    began, waiting = time.monotonic(), begin(lan.client, VIP, 86)
+    assert wait(is_refused, 8) is not None
+    assert time.monotonic() - began > 4.5
     assert finish(waiting) == (errno.ECONNREFUSED, True)
 
 
