@@ -8,8 +8,8 @@ have the virtual address, but must never answer ARP for it. The address is on lo
 makes the host answer only for addresses of the interface that received the request, and arp_announce=2 prevents the
 virtual address as ARP sender.
 
-TUN: packets arrive encapsulated, on a device that tunnels.py selects. rp_filter is off, because the route back to the
-client does not use the tunnel. The kernel uses the larger value of `all` and of the link, so both are set.
+TUN: packets arrive encapsulated, on a device that tunnels.py selects. Its rp_filter is not strict, because the route
+back to the client does not use the tunnel.
 
 IPv6 needs no sysctl: neighbour discovery answers only for addresses of the link that received the request.
 

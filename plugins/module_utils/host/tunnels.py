@@ -68,7 +68,9 @@ def settings(tunnel: Tunnel) -> Desired:
     if tunnel.type == "gue":
         desired[Setting(Kind.GUE_PORT, f"{tunnel.outer} {tunnel.port}")] = "present"
     if tunnel.inner == 4:
-        desired.update({Setting(Kind.SYSCTL, f"net.ipv4.conf.{one}.rp_filter"): "0" for one in ("all", name)})
+        # The larger value of `all` and the link counts. The loose mode, 2, passes nothing on a link without an address.
+        modes = {name: "2"} if address_link(tunnel) == name else {"all": "0", name: "0"}
+        desired.update({Setting(Kind.SYSCTL, f"net.ipv4.conf.{one}.rp_filter"): mode for one, mode in modes.items()})
     return desired
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 
 import pytest
 from one_module import own_files, play
@@ -36,12 +37,13 @@ def addresses():
 
 def test_the_tunnel_is_made_and_taken_away_again(tmp_path):
     own_files(tmp_path)
+    Path("/proc/sys/net/ipv4/conf/all/rp_filter").write_text("1")
     before = (addresses(), read("all/rp_filter"), read("all/arp_ignore"))
     assert "tunl0" not in before[0]
 
     assert play(Guest(), virtual_ipaddress=[VIP], lvs_method="TUN")[0]["changed"]
     assert f"{VIP}/32" in next(line for line in addresses().splitlines() if line.startswith("tunl0"))
-    assert [read(name) for name in ("all/rp_filter", "tunl0/rp_filter", "all/arp_ignore")] == ["0", "0", "1"]
+    assert [read(name) for name in ("all/rp_filter", "tunl0/rp_filter", "all/arp_ignore")] == ["1", "2", "1"]
     assert not play(Guest(), virtual_ipaddress=[VIP], lvs_method="TUN")[0]["changed"]
 
     # From TUN to DR: the address is on lo before it is gone from tunl0.

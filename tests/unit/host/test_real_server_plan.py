@@ -17,7 +17,7 @@ ARP = {
     "net.ipv4.conf.lo.arp_announce": "2",
     "net.ipv4.conf.lo.arp_ignore": "1",
 }
-TUNNEL = {"net.ipv4.conf.all.rp_filter": "0", "net.ipv4.conf.tunl0.rp_filter": "0"}
+TUNNEL = {"net.ipv4.conf.tunl0.rp_filter": "2"}
 
 
 def served(method, *vips, **more):

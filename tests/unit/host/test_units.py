@@ -38,5 +38,5 @@ def test_a_way_that_is_left_stays_held_until_it_is_taken_away():
 def test_a_tunnel_s_filter_stays_off_for_udev_too():
     ((path, text),) = [(s.name, v) for s, v in at_boot("web", TUN).items() if s.name.startswith("/etc/sysctl.d/")]
     assert path > "/etc/sysctl.d/99-sysctl.conf"
-    assert text.splitlines()[1:] == ["net.ipv4.conf.all.rp_filter = 0", "net.ipv4.conf.tunl0.rp_filter = 0"]
+    assert text.splitlines()[1:] == ["net.ipv4.conf.tunl0.rp_filter = 2"]
     assert not [s for s in at_boot("web", DR) if s.name.startswith("/etc/sysctl.d/")]
