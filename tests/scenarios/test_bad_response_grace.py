@@ -106,3 +106,16 @@ def test_no_limit_is_set_where_new_clients_would_be_refused(scheduler, failing):
         site.faults.update(dict.fromkeys(failing, FailureKind.BAD_RESPONSE))
         site.run(GRACE)
         assert read_share(site) == "all"
+
+
+def test_a_rate_limit_brings_no_quick_retry():
+    with start(pause=0.2) as site:
+        asked = []
+
+        def limit(check):
+            asked.extend([site.now] * (check.endpoint.address == R1))
+            return 0.01, Outcome(check.endpoint.address != R1, "HTTP status code 429", status=429)
+
+        site.directors[0].run_check = limit
+        measure_until(site, "none")
+        assert min(later - one for one, later in zip(asked, asked[1:])) >= 1

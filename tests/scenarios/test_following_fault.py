@@ -11,6 +11,7 @@ from lvs_agent.peers_process import moves
 from lvs_agent.tracker_process.hold import MAX_HOLD, ONSET_TIME, WELL_TIME
 
 from .directors.files import VIP
+from .directors.servers import Attempts
 from .test_best_host import DEAD, ERRORS, HANGS, PASSES, Host, bind_to_vip, start
 
 MOSTLY_ERRORS, SHEDDING, SLOW = (*[ERRORS] * 9, PASSES), (ERRORS,), (HANGS,)
@@ -20,19 +21,20 @@ MOSTLY_ERRORS, SHEDDING, SLOW = (*[ERRORS] * 9, PASSES), (ERRORS,), (HANGS,)
 @pytest.fixture
 def overload(monkeypatch):
     """Gives the function that sets those responses."""
-    run_check = Host.run_check
+    start_attempt = Attempts.start
 
     def begin(responses, *, is_serving=True):
         turns = itertools.cycle(responses)
 
-        def run_loaded(host, check):
+        def start_loaded(task, now):
+            host = task.loop.process.director
             own = host.application
             if host.holds(VIP) and own == PASSES:
                 host.application = next(turns)
-            result, host.application = run_check(host, check), own
-            return result
+            start_attempt(task, now)
+            host.application = own
 
-        monkeypatch.setattr(Host, "run_check", run_loaded)
+        monkeypatch.setattr(Attempts, "start", start_loaded)
         monkeypatch.setattr(Host, "responds_to_clients", lambda host: is_serving and host.application == PASSES)
 
     return begin
@@ -46,8 +48,8 @@ def fail_over(site, master, backup):
 
 @pytest.mark.parametrize(
     ("responses", "options"),
-    [(MOSTLY_ERRORS, {"count": 3}), (SLOW, {"link": False})],
-    ids=["errors", "slow"],
+    [(MOSTLY_ERRORS, {"count": 3}), (SLOW, {"link": False}), ((HANGS, PASSES) * 3 + SLOW * 4, {})],
+    ids=["errors", "slow", "at first half slow"],
 )
 def test_overload_moves_the_vip_once_and_is_critical(overload, responses, options):
     with start(**options) as (site, _master, backup, *_others):

@@ -65,6 +65,7 @@ class Outcome(NamedTuple):
     expiry: Expiry | None = None
 
 
+TOO_MANY_REQUESTS = 429
 MISDIRECTED = 421
 """The status of a failure also if a TLS server has turned away a client that names no site."""
 NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)

@@ -182,6 +182,11 @@ def extend_retries(schedule: Schedule, before: State, now: float) -> State | Non
     return before._replace(failures=before.failures + 1, due=now + min(pause, left))
 
 
+def slow_down(schedule: Schedule, state: State, now: float) -> State:
+    """Return the state after status 429. The server works, so the retry gains nothing by coming early."""
+    return state._replace(due=max(state.due, now + schedule.delay_loop))
+
+
 def is_in_grace(schedule: Schedule, state: State) -> bool:
     """Whether a check counts as passed only because of its grace time."""
     return state.up and state.failures > schedule.retry

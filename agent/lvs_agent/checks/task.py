@@ -17,9 +17,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
 from ..failure_kind import FailureKind, classify_errno
-from .outcome import OUTRANKED, Outcome
+from .outcome import OUTRANKED, TOO_MANY_REQUESTS, Outcome
 from .protocols.tcp import CONNECTED
-from .scheduler import Schedule, State, extend_pause, extend_retries, may_run_early, next_state, postpone
+from .scheduler import Schedule, State, extend_pause, extend_retries, may_run_early, next_state, postpone, slow_down
 
 if TYPE_CHECKING:
     from .context_io import Context, Key
@@ -148,6 +148,8 @@ class Task(Generic[CheckT_co]):
             after = extend_retries(self.schedule, before, now) or after
         elif self.schedule.max_delay_loop and outcome.ok:
             after = extend_pause(self.schedule, after, duration, now)
+        if self.schedule.grace and outcome.status == TOO_MANY_REQUESTS:  # without a grace time, as keepalived
+            after = slow_down(self.schedule, after, now)
         self.state = after
         if outcome.expiry is not None or (context.certificates and not after.up):
             for key in self.keys:

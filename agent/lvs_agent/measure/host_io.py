@@ -56,6 +56,8 @@ class Prober:
         self._samples: dict[tuple[str, str], clients.Sample] = {}
         """The last look at the connections, by sender and probe."""
         self._streaks: dict[tuple[str, str], streaks.Streaks] = {}
+        self._unserved: set[str] = set()
+        """The probes whose last requests all got status 503."""
 
     def forget_addresses(self) -> None:
         """Read them before the next request, because VIPs have moved."""
@@ -82,7 +84,9 @@ class Prober:
             is_retry = next(rounds) > 0
             return WireTransport(self._read_links(is_urgent=is_retry), self.plan.vips, batch, timeout)
 
-        measurements = rounds_io.measure(targets, open_transport, rounds_io.Patience())
+        measurements = rounds_io.measure(targets, open_transport, rounds_io.Patience(unserved=self._unserved))
+        self._unserved.difference_update(counts)
+        self._unserved.update(one["service"] for one in measurements if one.get("status") == 503 and not one["served"])
         return {measurement["service"]: make_result(measurement) for measurement in measurements}
 
     def examine(self, sender: str, questions: Questions) -> Answers:

@@ -55,6 +55,11 @@ class NetworkCondition:
         return isinstance(self.check, (MysqlCheck, PgsqlCheck)) and self.check.query is not None
 
     @property
+    def needs_response(self) -> bool:
+        """Whether it needs more than an open port."""
+        return not isinstance(self.check, TcpCheck) and not trusts_silence(self.check)
+
+    @property
     def port(self) -> int:
         """The port to which it connects, or 0."""
         endpoint: Endpoint | None = getattr(self.check, "endpoint", None)
@@ -163,6 +168,10 @@ class TrackCheck:
             return CONNECTION_PAUSE if self.patience.failure else 0.0
         requests = DATAGRAMS_IN_PATIENCE if isinstance(condition.check, UdpCheck) else REQUESTS_IN_PATIENCE
         return min(self.patience.failure / requests, endpoint.timeout / 2)
+
+    def needs_second_success(self, condition: Condition) -> bool:
+        """Return whether one success after errors counts only with the next. An overloaded site serves some checks."""
+        return self.is_of_health and isinstance(condition, NetworkCondition) and isinstance(condition.check, HttpCheck)
 
     def find_fall(self, condition: Condition) -> int:
         """Return the failures in a row that take a condition down."""
@@ -309,9 +318,13 @@ def _plan_page(document: model.Document, block: model.VrrpTrackCheck) -> Iterato
 
 
 def _repeat(own: Schedule, pause: float) -> Schedule:
-    """Return a schedule that reports every attempt, because the tracker counts them itself."""
+    """Return a schedule that reports every attempt, because the tracker counts them itself.
+
+    A check of one url runs as one without urls. Otherwise it would repeat its first success at once.
+    """
     times = {"delay_loop": pause, "delay_before_retry": pause, "warmup": 0.0, "rise": 1}
-    return replace(own, retry=0, alpha=False, fast_recovery=True, from_start=True, always_retry=False, **times)  # type: ignore[arg-type]
+    own = replace(own, urls=0 if own.urls == 1 else own.urls, from_start=not own.urls)
+    return replace(own, retry=0, alpha=False, fast_recovery=True, always_retry=False, **times)  # type: ignore[arg-type]
 
 
 def _service_names(document: model.Document, words: tuple[str, ...]) -> tuple[str, ...]:

@@ -217,7 +217,7 @@ class Tracker:
         for condition in polled:
             if isinstance(condition, NetworkCondition):
                 if self._rests.look(CheckKey(name, condition), now):
-                    self._verdicts.prolong_success(name, condition, now)
+                    self._verdicts.record_rest(name, condition, now)
                 continue
             if (name, condition) in self._unanswered:
                 unit = isinstance(condition, UnitCondition)
@@ -263,8 +263,8 @@ class Tracker:
                 outcome=outcome,
                 has_responses=has_responses,
             )
-            if attempted.ok and outcome is attempted and self._verdicts.is_steady(key.service, key.condition):
-                pause = self._plans[key.service].find_pause(key.condition)
+            if outcome is attempted and (outcome.ok or outcome.kind is FailureKind.BAD_RESPONSE):
+                pause = self._verdicts.find_pause(key.service, key.condition, self._loop.now())
                 self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
 
     def _follow_slowness(self, key: CheckKey, outcome: Outcome | None) -> bool:

@@ -19,8 +19,8 @@ WELL_TIME = 60.0
 MAX_HOLD = 180.0
 """The signs can mislead, so another host gets its turn after this time."""
 MAX_ERRORS = 30
-"""An application that gives so many errors in a row serves nobody. One that serves a fifth of its requests rarely does,
-and at the short form's interval this takes less time than a failover with keepalived's usual script."""
+"""An application that gives only errors for so many intervals serves nobody. At the short form's interval this takes
+less time than a failover with keepalived's usual script."""
 MAX_LATE_ERRORS = 3
 """The same for errors that come after the check's timeout, once a late response has been a success."""
 _NO_ACCIDENT = 2
@@ -41,6 +41,24 @@ class Failures(NamedTuple):
     has_late_success: bool = False
     lateness: float = 0.0
     """How long the last of those errors took."""
+    spell: int = 0
+    """The failed attempts since two successes in a row. An overloaded application serves some of its checks."""
+    spell_since: float = 0.0
+    """The last success before the first of them."""
+
+    def after_success(self, now: float) -> Failures:
+        """Return what remains of them after a success."""
+        return Failures(now, spell=self.spell, spell_since=self.spell_since) if self.attempts else Failures(now)
+
+    def after_failure(self, count: int, *, is_timeout: bool, has_responses: bool) -> Failures:
+        """Return them with one more failure, which stands for so many intervals."""
+        return self._replace(
+            attempts=self.attempts + count,
+            timeouts=self.timeouts + 1 if is_timeout else 0,
+            has_responses=has_responses,
+            spell=self.spell + 1,
+            spell_since=self.spell_since if self.spell else self.passed_at,
+        )
 
     @property
     def shows_hang(self) -> bool:
@@ -65,7 +83,7 @@ class Hold(NamedTuple):
 
     def is_prompt(self, failures: Failures) -> bool:
         """Return whether these failures began with the takeover."""
-        return failures.attempts >= _NO_ACCIDENT and failures.passed_at <= self.taken_at + ONSET_TIME
+        return failures.spell >= _NO_ACCIDENT and failures.spell_since <= self.taken_at + ONSET_TIME
 
     def keeps_vip(self, failures: Failures) -> bool:
         """Return whether the VIP stays although a condition has these failures."""

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets a check of a healthy application rest, while the kernel is asked at each interval whether its port is open.
+"""Lets the check of a running application rest, while the kernel is asked at each interval whether its port is open.
 
 An application logs each connection, and may start a process for it. Whatever the kernel says, only a real attempt can
 fail a check: any doubt just ends the rest. A host whose kernel cannot tell therefore has an attempt at each interval.
@@ -39,7 +39,7 @@ class Rests:
         self._rests: dict[Key, _Rest] = {}
 
     def begin(self, key: Key, task: Task[Any], pause: float) -> None:
-        """Put off the next attempt of a check that has just passed, unless its application is slow already."""
+        """Put off the next attempt of a check that has just got a response, unless its application is slow already."""
         last, interval = task.last, task.schedule.delay_loop
         if last is None or last.duration >= interval or pause <= interval:
             return
@@ -83,9 +83,9 @@ def _move_attempt(task: Task[Any], due: float) -> None:
     task.wait()
 
 
-def _give_up(task: Task[Any], passed_at: float, now: float) -> None:
+def _give_up(task: Task[Any], answered_at: float, now: float) -> None:
     is_retired = task not in task.siblings
-    if not is_retired and task.started is not None and task.last is not None and task.last.at == passed_at:
+    if not is_retired and task.started is not None and task.last is not None and task.last.at == answered_at:
         text = f"silence within {now - task.started:.1f} s"
         task.abandon()
         task.end(Outcome(False, text, kind=FailureKind.SILENT))

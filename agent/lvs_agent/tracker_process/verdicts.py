@@ -54,6 +54,13 @@ class Result(NamedTuple):
     """That of the last failure that this process has seen."""
     remedy: str = ""
     """For the way in which the last attempt has failed, if that is known."""
+    rested: int = 0
+    """The intervals since the last result that `score` has counted."""
+
+    @property
+    def is_steady(self) -> bool:
+        """Whether it passes, and has nothing left to prove after a failure."""
+        return self.grade.fitness is Fitness.FIT and self.score.verdict is True
 
     @property
     def is_slow(self) -> bool:
@@ -107,24 +114,35 @@ class Verdicts:
     ) -> None:
         """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure.
 
-        has_responses: as in `Failures`.
+        has_responses: as in `Failures`. A rest between two equal results counts as more of them, so that `rise` and
+        `fall` take as long as without it.
         """
         before = self._results.get((name, condition))
         if before is None:
             return  # removed by a reload
-        score = track.after_result(before.score, success=success)
+        has_passed_before = not before.failures.attempts
+        is_back_from_errors = success and not has_passed_before and before.kind is not FailureKind.REFUSED
+        if is_back_from_errors and self._plans[name].needs_second_success(condition):
+            self._results[name, condition] = before._replace(failures=before.failures.after_success(now), rested=1)
+            return
+        count = 1 + before.rested if success == has_passed_before else 1
+        score = before.score
+        for _result in range(count):
+            score = track.after_result(score, success=success)
         attempt = Attempt.PASSED if success else Attempt.REFUSED if is_refusal else Attempt.FAILED
         patience = self._plans[name].find_patience(condition, was_slow=before.kind in (*TIMEOUTS, None))
         grade = grade_attempt(before.grade, attempt, patience, now, is_up=score.up)
-        timeouts = before.failures.timeouts + 1 if outcome.kind in TIMEOUTS else 0
-        attempts = before.failures.attempts + 1
-        failures = before.failures._replace(attempts=attempts, timeouts=timeouts, has_responses=has_responses)
+        if success:
+            failures = before.failures.after_success(now)
+        else:
+            is_timeout = outcome.kind in TIMEOUTS
+            failures = before.failures.after_failure(count, is_timeout=is_timeout, has_responses=has_responses)
         self._results[name, condition] = Result(
             score,
             text,
             now,
             grade,
-            Failures(now) if success else failures,
+            failures,
             unchecked,
             is_standby=is_standby or (success and before.is_standby and not score.up),
             role=before.role if success else role,
@@ -161,17 +179,33 @@ class Verdicts:
         if before is not None:
             self._results[name, condition] = before._replace(text=text, is_stale=True, is_standby=False)
 
-    def prolong_success(self, name: str, condition: Condition, now: float) -> None:
-        """Note that a condition rests, and its port is open. Otherwise the rest would come off yield_after."""
+    def record_rest(self, name: str, condition: Condition, now: float) -> None:
+        """Note that a condition rests with its port open. A success lasts, or the rest would come off yield_after."""
         before = self._results[name, condition]
-        self._results[name, condition] = before._replace(
-            failures=Failures(now), grade=before.grade._replace(passed_at=now)
-        )
+        if before.is_steady:
+            failures, grade = before.failures._replace(passed_at=now), before.grade._replace(passed_at=now)
+            after = before._replace(failures=failures, grade=grade)
+        else:
+            after = before._replace(rested=before.rested + 1)
+        self._results[name, condition] = after
 
-    def is_steady(self, name: str, condition: Condition) -> bool:
-        """Return whether a condition passes, and has nothing left to prove after a failure."""
-        result = self._results[name, condition]
-        return result.grade.fitness is Fitness.FIT and result.score.verdict is True
+    def find_pause(self, name: str, condition: NetworkCondition, now: float) -> float:
+        """Return the seconds from an attempt that the application has responded to until the next; 0: the interval.
+
+        An application that gives errors is asked no more often than a healthy one, or a rate limit would never let a
+        check pass again. Only the attempt that makes a failure count may come earlier.
+        """
+        plan, result = self._plans[name], self._results[name, condition]
+        pause = plan.find_pause(condition)
+        if result.is_steady:
+            return pause
+        if not condition.needs_response:
+            return 0.0
+        if not result.failures.attempts or result.grade.fitness >= Fitness.FAILING:
+            return pause
+        until_lasted = result.grade.passed_at + plan.patience.failure - now
+        until_down = (plan.fall - result.failures.attempts) * plan.interval
+        return min(pause, max(until_lasted, until_down))
 
     def list_unchecked(self) -> frozenset[str]:
         """The checks with a condition that is down, or keeps an old verdict, because it cannot be tested."""

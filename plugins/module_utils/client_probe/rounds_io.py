@@ -82,10 +82,12 @@ class Patience(NamedTuple):
 
     seconds: for all targets, as after a change.
     unsettled: the services of which a server is known to be down, which the master may not have noticed yet.
+    unserved: the services whose last requests all got status 503. A sweep would only add to the load of such a site.
     """
 
     seconds: float = 0.0
     unsettled: Collection[str] = ()
+    unserved: Collection[str] = ()
 
     def allows_retry(self, measurement: Measurement, rounds: int, elapsed: float, *, is_checked: bool = True) -> bool:
         """Whether to try a failed target again. elapsed: seconds from its first round to its last."""
@@ -123,7 +125,7 @@ def _measure_batch(targets: Sequence[Target], open_transport: OpenTransport, pat
         time.sleep(max(0.0, began + delay - time.monotonic()))
         elapsed = time.monotonic() - began
         delay = 2 * elapsed
-        retries = [_plan_retry(targets[index], measurements[index]) for index in failed]
+        retries = [_plan_retry(targets[index], measurements[index], patience) for index in failed]
         retried = dict(zip(failed, _run_round(retries, open_transport, TIMEOUT_OF_RETRY)))
         failed = []
         for index, measurement in retried.items():
@@ -185,7 +187,7 @@ def _run_round(all_series: list[_Series], open_transport: OpenTransport, timeout
     return [summarize(series.target, series.source, series.outcomes) for series in all_series]
 
 
-def _plan_retry(target: Target, failed: Measurement) -> _Series:
+def _plan_retry(target: Target, failed: Measurement, patience: Patience) -> _Series:
     """A retry waits longer and sends no faster, because the probe itself may have tripped a limit."""
     timeout = min(MAX_TIMEOUT, max(TIMEOUT_OF_RETRY, target["request"]["timeout"]))
     symptom = read_symptom(failed)
@@ -194,7 +196,7 @@ def _plan_retry(target: Target, failed: Measurement) -> _Series:
         series.response_timeout = MAX_TIMEOUT
     if symptom.asks_to_wait and (failed["served"] or target["request"].get("is_guess")):
         series.target = {**target, "parallel": 1}  # the limit may be one of connections
-        series.spacing, series.may_sweep = LIMITED_SPACING, True
+        series.spacing, series.may_sweep = LIMITED_SPACING, failed["service"] not in patience.unserved
         series.next_start = time.monotonic() + LIMITED_SPACING
     elif failed["served"]:
         series.spacing = RETRY_SPACING

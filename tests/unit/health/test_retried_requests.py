@@ -7,8 +7,10 @@ from __future__ import annotations
 import itertools
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import rounds_io
 
+from lvs_agent.measure import host_io
 from lvs_agent.measure.host_io import make_result
 
 from .test_measured import plan
@@ -109,3 +111,17 @@ def test_a_site_that_is_unavailable_gets_a_bounded_number_of_requests(monkeypatc
     measurement = measure(monkeypatch, server, "", count=2)
     assert (measurement["served"], measurement["status"], len(server.paths)) == (0, 503, 14)
     assert server.now < 6
+
+
+def test_a_backup_sweeps_only_at_the_beginning_of_each_outage(monkeypatch):
+    server = Server(None)
+    monkeypatch.setattr(rounds_io, "time", server)
+    monkeypatch.setattr(host_io, "WireTransport", lambda *_arguments: server)
+    monkeypatch.setattr(host_io.Prober, "_read_links", lambda _prober, **_options: {})
+    prober = host_io.Prober(conf.read(with_check("HTTP_GET {;url {;path /health;};}"), "file").document)
+    requests = []
+    for status in (503, 503, 503, 200, 503):
+        server.respond, server.paths = lambda _path, status=status: status, []
+        prober.send(dict.fromkeys(prober.plan.probes, 1))
+        requests.append(len(server.paths))
+    assert requests == [2 + rounds_io.SWEEP, 2, 2, 1, 2 + rounds_io.SWEEP]
