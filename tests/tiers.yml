@@ -316,6 +316,7 @@ tiers:
   tests/scenarios/test_mastership.py: {"*": ci, test_the_shortcuts_*: all}
   tests/scenarios/test_screen.py: ci
   tests/scenarios/test_sites.py: ci
+  tests/scenarios/test_steady_size.py: ci
   tests/scenarios/test_pools.py:
     test_a_case_that_revealed_a_fault: ci
     test_no_property_*: all

@@ -27,6 +27,9 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("checker")
 
+MAX_ABSENT = 10_000
+"""The servers that are remembered after they have left their service. Those of a dns_pool can change without end."""
+
 
 def _open_file(folder: str) -> StateFile[list[tuple[str, ServiceKey, set[str]]]]:
     def parse_row(row: Any) -> tuple[str, ServiceKey, set[str]]:
@@ -43,6 +46,8 @@ class MethodChanges:
         self._namespace = namespace
         self._file = _open_file("")
         self._indirect: dict[ServiceKey, set[str]] = {}
+        self._absent: list[tuple[ServiceKey, str]] = []
+        """Those that the plan lacks, the latest last."""
         self._routed: set[str] = set()
         self._error = ""
 
@@ -62,12 +67,16 @@ class MethodChanges:
         for key, entry in (current or {}).items():
             self._remember(key, entry.destinations)
         wanted: set[str] = set()
+        absent = dict(self._indirect)
         for service in plan.services.values():
             servers = service.destinations.values()
             for place in service.services:
                 indirect = self._remember(place.key, servers)
                 if changed := self._indirect.get(place.key, set()) - indirect:
                     wanted |= changed & {server.address for server in servers}
+                    changed -= {server.address for server in servers}
+                absent[place.key] = changed
+        self._limit_absent({(key, address) for key, addresses in absent.items() for address in addresses})
         if wanted or self._routed:
             self._set_routes(wanted)
             self._save()
@@ -109,6 +118,15 @@ class MethodChanges:
         if addresses:
             self._indirect.setdefault(key, set()).update(addresses)
         return addresses
+
+    def _limit_absent(self, absent: set[tuple[ServiceKey, str]]) -> None:
+        """Forget the servers that have been absent for longest, whose connections are the most likely to have ended."""
+        ordered = [*(each for each in self._absent if each in absent), *absent.difference(self._absent)]
+        self._absent = ordered[-MAX_ABSENT:]
+        for key, address in ordered[:-MAX_ABSENT]:
+            self._indirect[key].discard(address)
+            if not self._indirect[key]:
+                del self._indirect[key]
 
     def _set_routes(self, wanted: set[str]) -> None:
         try:

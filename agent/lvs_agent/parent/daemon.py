@@ -19,7 +19,7 @@ import os
 import signal
 import sys
 import time
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
 from .. import KEEPALIVED, __version__
 from ..config import edits_io, prepared_table_io
@@ -45,7 +45,7 @@ from . import status as parent_status
 from .child import Child, ChildKind, log_bug
 from .handover import Handover
 from .primaries_file_io import PrimariesFile
-from .relay import Relay
+from .relay import Relay, SharedReloads
 from .stop_signals_io import StopSignals
 from .supervisor import Hooks, Supervisor
 from .table_store_io import TableStore
@@ -80,6 +80,7 @@ class Parent:
         self.children = {kind.name: Child(self.loop, kind, options) for kind in callbacks.kinds}
         self.server: unix.Server | None = None
         self.relay = Relay()
+        self._reload_requests = SharedReloads(self.loop, self._reload_on_request)
         self.mastership_requests = RequestsFile(
             os.path.join(os.path.dirname(options.socket_path), "mastership.json"),
             find_standby_path(options.state_directory, options.socket_path),
@@ -389,15 +390,23 @@ class Parent:
         idle = [f"warning: {one.text}" for one in self._list_problems() if one.code == "nothing-configured"]
         return [*config.rendered, *([] if config.errors else idle)]
 
+    def _reload_on_request(self) -> dict[str, Any]:
+        """Reload, and return the response for the control socket."""
+        if self.stopping:  # it would start the children again, and VRRP would take the VIPs without an IPVS table
+            return {"ok": False, "findings": [], "error": "the agent is stopping; its next start reads the file"}
+        refused = self.reloads["refused"]
+        findings = self.reload()
+        return {"ok": self.reloads["refused"] == refused, "findings": findings}
+
     def restart(self, answer: Answer) -> None:
         """Replace this process by the program now on disk; the children serve until it has started its own. The file is
         read first, and one with errors changes nothing.
         """
-        refused = self.reloads["refused"]
-        findings = self.reload()
-        if self.reloads["refused"] != refused:
-            answer({"ok": False, "findings": findings})
+        response = self._reload_on_request()
+        if not response["ok"]:
+            answer(response)
             return
+        findings = response["findings"]
         restart.when_loaded(
             self.loop, self.children.values(), self.handover, self.relay, findings, answer, self._request_exec
         )
@@ -417,13 +426,8 @@ class Parent:
             self.status(lambda status: answer({"ok": True, "status": self._add_traffic(status)}))
         elif command == "status":
             self.status(lambda status: answer(f'{{"ok":true,"status":{status}}}'))
-        elif command in ("reload", "restart") and self.stopping:
-            # A reload would start the children again, and VRRP would take the VIPs without an IPVS table.
-            answer({"ok": False, "findings": [], "error": "the agent is stopping; its next start reads the file"})
         elif command == "reload":
-            refused = self.reloads["refused"]
-            findings = self.reload()
-            answer({"ok": self.reloads["refused"] == refused, "findings": findings})
+            self._reload_requests.add(answer)
         elif command == "restart":
             self.restart(answer)
         elif command == "places":

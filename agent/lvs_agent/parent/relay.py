@@ -1,16 +1,25 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passes requests from the control socket to children and their answers back to the clients."""
+"""Passes requests from the control socket to children and their answers back to the clients. Merges reloads."""
 
 from __future__ import annotations
 
-from typing import Callable
+import math
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
 
 from ..ipc.messages import Message, Request, Send
 
+if TYPE_CHECKING:
+    from ..loop import Loop
+
 Answer = Callable[[dict[str, object]], None]
+
+GATHERING_SHARE, MAX_GATHERING = 0.1, 0.1
+"""After a reload, requests gather for this share of the time that it took, and for at most so many seconds."""
+MAX_GATHERED = 16
+"""The control socket turns clients away when twice as many wait."""
 
 
 class Relay:
@@ -63,3 +72,31 @@ class Relay:
         for number, (name, _answer) in list(self._waiting.items()):
             if name == child:
                 self.on_answer(number, {"ok": False, "error": f"the {child} child died before it answered"})
+
+
+class SharedReloads:
+    """Lets the requests that have queued up during one reload share the next.
+
+    Each gets the result of a reload that has read the file after the request arrived.
+    """
+
+    def __init__(self, loop: Loop, reload: Callable[[], dict[str, object]]) -> None:
+        self._loop, self._reload = loop, reload
+        self._waiting: list[Answer] = []
+        self._gathers_until = -math.inf
+
+    def add(self, answer: Answer) -> None:
+        """Take a request, and reload now or when the others have been read."""
+        self._waiting.append(answer)
+        if self._loop.now() >= self._gathers_until or len(self._waiting) >= MAX_GATHERED:
+            self._run(self._loop.now())
+        else:
+            self._loop.wake(self, self._gathers_until, self._run)
+
+    def _run(self, began: float) -> None:
+        self._loop.cancel(self)
+        waiting, self._waiting = self._waiting, []
+        response, now = self._reload(), self._loop.now()
+        self._gathers_until = now + min(MAX_GATHERING, GATHERING_SHARE * (now - began))
+        for answer in waiting:
+            answer(response)

@@ -39,12 +39,14 @@ class Ledgers:
         self._arriving: WeakKeyDictionary[Stream, dict[ledger.Key, ledger.Record]] = WeakKeyDictionary()
         self._unmerged: dict[tuple[str, bool], ledger.Ledger] = {}
         """By director and direction of the connection, as one of the two may deliver an older ledger later."""
+        self._is_checker_busy = False
+        """It has got a ledger, and has not responded with its own."""
 
     def on_own(self, own: ledger.Ledger | None) -> None:
         """Take the checker's ledger; None if no checker runs."""
         self._own = own
         self._bodies = []
-        self._pass_on()
+        self._pass_on_again()
 
     def send_own(self, stream: Stream) -> None:
         """Send the checker's ledger, unless this connection has had it or is congested."""
@@ -78,12 +80,19 @@ class Ledgers:
         names = {name for name, _accepted in self._unmerged} if self._own is not None else set()
         return tuple(f"the drains and weights of {name}" for name in sorted(names))
 
-    def _pass_on(self, _now: float = 0.0) -> None:
+    def _pass_on_again(self, _now: float = 0.0) -> None:
+        self._is_checker_busy = False
+        self._pass_on()
+
+    def _pass_on(self) -> None:
+        """Give the checker one ledger at a time, from each source in turn. They may come faster than it merges."""
         own = self._own
         if own is None:
             return
         self._unmerged = {source: other for source, other in self._unmerged.items() if ledger.merge(own, other) != own}
-        for (name, _accepted), other in self._unmerged.items():
+        if self._unmerged and not self._is_checker_busy:
+            name, _accepted = source = next(iter(self._unmerged))
+            other = self._unmerged[source] = self._unmerged.pop(source)
+            self._is_checker_busy = True
             self._send(messages.PeerLedger(name, other))
-        if self._unmerged:
-            self._loop.wake("ledgers", self._loop.now() + REPEAT_INTERVAL, self._pass_on)
+            self._loop.wake("ledgers", self._loop.now() + REPEAT_INTERVAL, self._pass_on_again)

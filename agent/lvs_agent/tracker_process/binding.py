@@ -11,7 +11,8 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Mapping
 from collections.abc import Set as AbstractSet
-from typing import TYPE_CHECKING, NamedTuple
+from ipaddress import ip_address
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
 
@@ -47,6 +48,14 @@ class Host(NamedTuple):
     port: int
     bound: Collection[str]
     addresses: Mapping[str, AbstractSet[str]]
+
+
+def parse_bindings(value: Any) -> dict[str, Binding]:
+    """Read the bindings of the previous process from their JSON. Raises ValueError or TypeError."""
+    return {
+        key: Binding(str(ip_address(address)), float(failed_at), float(memory))
+        for key, (address, failed_at, memory) in value.items()
+    }
 
 
 def needs_host(binding: Binding, outcome: Outcome) -> bool:

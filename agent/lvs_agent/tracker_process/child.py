@@ -7,7 +7,6 @@ from __future__ import annotations
 import functools
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
@@ -32,7 +31,7 @@ from . import binding, hold
 from .rests import Rests
 from .slowness import LATE_TIMEOUT, Slowness
 from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
-from .verdicts import TIMEOUTS, Verdicts, identify_condition
+from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -109,7 +108,7 @@ class Tracker:
         self._memory = memory or Memory()
         self._loop, self._send = loop, send
         grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
-        self._carried_bindings = self._memory.take(BINDINGS, _parse_bindings) or {}
+        self._carried_bindings = self._memory.take(BINDINGS, binding.parse_bindings) or {}
         self._holds = hold.Holds(self._memory.take(HOLDS, hold.parse_holds) or {}, loop.now())
         recalled = self._memory.recall(bool)
         self._verdicts = Verdicts({**carried, **recalled}, grades)
@@ -192,6 +191,7 @@ class Tracker:
                     text += " only because of floor"
                 self._without_floor.record(name, condition, text, self._loop.now(), success=not fails_open)
                 self._record(name, condition, text, success=up)
+                self._report()  # the verdict without floor can change at a routine result
 
     def on_replaced_failing(self, message: messages.ReplacedFailing) -> None:
         """Begin a hold for each of these checks that is well, so that a fault can be told to have come with the VIP."""
@@ -303,11 +303,25 @@ class Tracker:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
-    def _record(self, name: str, condition: track_checks.Condition, text: str, **result: Any) -> None:
-        """result: the flags of Verdicts.record."""
+    def _record(
+        self,
+        name: str,
+        condition: track_checks.Condition,
+        text: str,
+        *,
+        success: bool,
+        outcome: Outcome = PLAIN_SUCCESS,
+        **flags: Any,
+    ) -> None:
+        """Count a result, and report unless it is routine: a report goes through all checks.
+
+        flags: the others of Verdicts.record.
+        """
         self._unanswered.discard((name, condition))
-        self._verdicts.record(name, condition, text, self._loop.now(), **result)
-        self._report()
+        is_routine = success and self._verdicts.is_routine(name, condition, text, outcome)
+        self._verdicts.record(name, condition, text, self._loop.now(), success=success, outcome=outcome, **flags)
+        if not is_routine or name in self._holds.current:  # a hold ends by time alone
+            self._report()
 
     def _send_report(self) -> None:
         texts = {name: self._verdicts.describe(name) for name in self._plans}
@@ -360,13 +374,6 @@ class Tracker:
 
 def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
     return {key: load_grade(record, now) for key, record in value.items()}
-
-
-def _parse_bindings(value: Any) -> dict[str, binding.Binding]:
-    return {
-        key: binding.Binding(str(ip_address(address)), float(failed_at), float(memory))
-        for key, (address, failed_at, memory) in value.items()
-    }
 
 
 def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, track_checks.TrackCheck]:

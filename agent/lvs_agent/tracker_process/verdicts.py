@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
 or a restart of the checker says nothing about the service, and must not move an address."""
-_PLAIN_SUCCESS = Outcome(True, "")
+PLAIN_SUCCESS = Outcome(True, "")
 TIMEOUTS = (FailureKind.SILENT, FailureKind.UNREACHABLE)
 """The failures of a slow application. One with a full queue does not even complete the handshake."""
 
@@ -109,7 +109,7 @@ class Verdicts:
         is_standby: bool = False,
         is_refusal: bool = False,
         role: Role = Role.DENIES,
-        outcome: Outcome = _PLAIN_SUCCESS,
+        outcome: Outcome = PLAIN_SUCCESS,
         has_responses: bool = False,
     ) -> None:
         """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure.
@@ -154,6 +154,13 @@ class Verdicts:
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
             self.verdicts[name] = False not in verdicts
+
+    def is_routine(self, name: str, condition: Condition, text: str, outcome: Outcome) -> bool:
+        """Return whether a success with this text and outcome would change nothing but times."""
+        before = self._results.get((name, condition))
+        if before is None or not before.is_steady or before.is_stale:
+            return False
+        return (text, outcome) == (before.text, before.success)
 
     def record_late(self, name: str, condition: Condition, outcome: Outcome, seconds: float) -> None:
         """Note what a request has got that waited longer than the check does. The verdict stays."""

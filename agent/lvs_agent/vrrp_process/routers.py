@@ -165,6 +165,7 @@ class Routers:
         self.strangers = Strangers(loop, host.stranger_listener, lambda: self.links)
         self._is_configuring = False
         self._verdict_passes = Throttle(loop, self._apply_verdicts, lambda: len(self.routers))
+        self._applied: dict[str, object] = {}  # with many routers, the inputs of the last `_apply_tracking` of each
         self._removed: dict[str, State] = {}  # the last states of instances that a reload removes, while they stop
         self._notified_groups: dict[str, State] = {}  # so that no state is notified twice
         self.reloads = 0
@@ -234,6 +235,7 @@ class Routers:
     def reload(self, plan: plan_vrrp.Plan) -> None:
         """Apply a new plan: changed instances get a ConfigChanged, removed ones stop, new ones start."""
         self.reloads += 1
+        self._applied.clear()
         names = carry_over.goes_on({name: each.plan for name, each in self.routers.items()}, plan.instances)
         self._removed = {name: router.machine.state for name, router in self.routers.items() if name not in names}
         for name in self._removed:
@@ -480,6 +482,7 @@ class Routers:
     def _apply_tracking(self, router: VirtualRouter) -> None:
         """Pass the priority and then the faults that result from tracking and the interface to the state machine."""
         name = router.plan.name
+        self._applied[name] = self._read_inputs(router)
         priority, faults = self._effective(router)
         with self.arbiter.gather():
             self.last_resort.detect(name)
@@ -534,11 +537,32 @@ class Routers:
             self._verdict_passes.request()
 
     def _apply_verdicts(self) -> None:
-        """Apply the present verdicts to all routers that track something."""
-        for router in list(self.routers.values()):
+        """Apply the present verdicts to all routers that track something, unless nothing is new for them."""
+        for name, router in list(self.routers.items()):
             if router.plan.tracked:
-                self._apply_tracking(router)
+                inputs = self._read_inputs(router)
+                if inputs is None or inputs != self._applied.get(name):
+                    self._apply_tracking(router)
+                else:
+                    self._report_standings_soon()
         self.units.on_verdicts()
+
+    def _read_inputs(self, router: VirtualRouter) -> object:
+        """Return all that the effect of tracking depends on. None with few routers, or with the roles of databases."""
+        tracking = self.tracking
+        if len(self.routers) < MANY or tracking.roles:
+            return None
+        tracked = [
+            (
+                tracking.verdicts.get((each.kind, each.name)),
+                tracking.find_fitness(each),
+                each.name in tracking.held,
+                each.name in tracking.failing_open,
+            )
+            for each in router.plan.tracked
+        ]
+        reasons = list(self.arbiter.list_reasons(router.plan.name))
+        return router.plan, router.machine.state, router.place.faults, router.own_faults, reasons, tracked
 
     def announce(self, name: str, *, has_waited: bool = False) -> None:
         """Send gratuitous ARPs on request, if the router is MASTER.

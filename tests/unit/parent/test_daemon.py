@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
 import signal
+import socket
 import time
 
 import pytest
@@ -16,6 +18,7 @@ from small_agent import Agent
 from lvs_agent.control import unix
 from lvs_agent.ipc import handover_file
 from lvs_agent.parent.daemon import EXEC_AGAIN
+from lvs_agent.parent.relay import GATHERING_SHARE, MAX_GATHERED, MAX_GATHERING
 
 
 def test_the_status_has_every_process(agent: Agent) -> None:
@@ -145,6 +148,30 @@ def test_a_busy_child_skips_outdated_files_and_responds_with_the_latest(agent: A
         os.kill(checker, signal.SIGCONT)
     part = agent.status()["checker"]
     assert (part["serial"], part["reloads"]) == (11, 2)
+
+
+@pytest.mark.parametrize(("text", "findings"), [("3", []), ("bad line", ["bad line"])])
+def test_requests_during_a_reload_share_a_later_one(agent: Agent, text: str, findings: list[str]) -> None:
+    count = unix.MAX_CLIENTS + 8
+    with contextlib.ExitStack() as stack:
+
+        def request_reload():
+            sock = stack.enter_context(socket.socket(socket.AF_UNIX))
+            sock.settimeout(30)
+            sock.connect(agent.socket)
+            sock.sendall(b'{"command": "reload"}\n')
+            return stack.enter_context(sock.makefile())
+
+        agent.next.write_text("slow 2")
+        first = request_reload()
+        agent.until(agent.reading.exists)
+        agent.next.write_text(text)
+        others = [request_reload() for _each in range(count)]
+        time.sleep(MAX_GATHERING / GATHERING_SHARE)  # the length of the first reload
+        agent.reading.unlink()
+        assert json.loads(first.readline()) == {"ok": True, "findings": []}
+        assert [json.loads(each.readline()) for each in others] == [{"ok": not findings, "findings": findings}] * count
+    assert sum(agent.status()["config"]["reloads"].values()) <= count - MAX_GATHERED // 2
 
 
 def test_a_reload_with_errors_changes_nothing(agent: Agent) -> None:
