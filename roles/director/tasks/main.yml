@@ -28,18 +28,11 @@
         - lvs_director_description is mapping
         - lvs_director_description.vip is defined or lvs_director_description | string is search("['/]auto[' ]")
 
-    - name: Look for nft, unless the preflight has
-      ansible.builtin.stat:
-        path: /usr/sbin/nft
-        get_checksum: false
-      register: lvs_director_nft
+    - name: Provide nft, unless the preflight has
+      ansible.builtin.include_tasks: nftables.yml
       when:
         - lvs_director_change is not defined
         - director_engine == 'agent'
-
-    - name: Provide nft
-      ansible.builtin.include_tasks: nftables.yml
-      when: not lvs_director_nft.stat.exists | default(true)
 
     - name: Provide the key of the peer link
       ansible.builtin.include_tasks: peer_key.yml
