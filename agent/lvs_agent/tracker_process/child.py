@@ -9,7 +9,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS, list_lone_units
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons import RUNNING_STATES, UNUSABLE_STATES
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons_io import SeenDaemons
 
 from ..checks import certificates_io
 from ..checks.protocols.upstream import UpstreamCheck
@@ -30,7 +32,7 @@ from ..vrrp.fitness import Fitness, Grade, dump_grade, load_grade
 from . import binding, hold
 from .rests import Rests
 from .slowness import LATE_TIMEOUT, Slowness
-from .units_io import RUNNING_STATES, UNUSABLE_STATES, Units
+from .units_io import Units
 from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition
 
 if TYPE_CHECKING:
@@ -81,7 +83,8 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str]) -
     """Run until Stop, SIGTERM or the parent's end."""
     loop = Loop()
     memory = memory_io.open_memory(channel.handover_path, "tracker")
-    tracker = Tracker(loop, channel.send, {name: state == "up" for name, state in resume.items()}, memory)
+    carried = {name: state == "up" for name, state in resume.items()}
+    tracker = Tracker(loop, channel.send, carried, memory, channel.handover_path)
     follow_parent(
         channel,
         loop,
@@ -102,7 +105,12 @@ class Tracker:
     """Network checks run on their own schedule; units, quorums and ports are asked for at each interval."""
 
     def __init__(
-        self, loop: Loop, send: messages.Send, carried: Mapping[str, bool], memory: Memory | None = None
+        self,
+        loop: Loop,
+        send: messages.Send,
+        carried: Mapping[str, bool],
+        memory: Memory | None = None,
+        handover_path: str = "",
     ) -> None:
         """carried: the verdicts that the previous process last reported to its parent. Its memory may be newer."""
         self._memory = memory or Memory()
@@ -119,7 +127,7 @@ class Tracker:
         self._runner = Runner(loop, lambda *_change: None, lambda: 0.0)
         self._runner.context.on_attempt = self._on_attempt
         self._runner.context.on_postponed = self._on_postponed
-        self._units, self._rests = Units(loop), Rests(loop)
+        self._units, self._rests = Units(loop, SeenDaemons(handover_path)), Rests(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
         self._bindings: dict[CheckKey, binding.Binding] = {}
@@ -138,6 +146,7 @@ class Tracker:
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
+        self._units.lone = list_lone_units(document)
         self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
@@ -176,9 +185,10 @@ class Tracker:
         return {"checks": len(self._plans), "not_made": context.local_errors, "certificates": seen}
 
     def list_problems(self) -> Iterator[Finding]:
-        """List the certificates that need attention."""
+        """List the units whose daemon nothing watches, and the certificates that need attention."""
+        yield from self._units.list_problems()
         seen = self._runner.context.certificates
-        return certificates_io.list_problems(seen, (), lambda _check, _keyword: "the tracked application")
+        yield from certificates_io.list_problems(seen, (), lambda _check, _keyword: "the tracked application")
 
     def on_quorums(self, message: messages.Quorums) -> None:
         """Take the checker's answer."""

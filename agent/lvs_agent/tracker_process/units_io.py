@@ -7,29 +7,35 @@ Each question wakes systemd and the bus. So a running unit is seldom asked again
 
 from __future__ import annotations
 
+import math
 import os
 import select
 import socket
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Any, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import daemons
 from jeepney.auth import BEGIN, AuthenticationError, Authenticator
 from jeepney.bus import find_system_bus
 from jeepney.bus_messages import DBus, MatchRule
 from jeepney.low_level import HeaderFields, Message, MessageType, Parser
 from jeepney.wrappers import DBusAddress, Properties, new_method_call
 
+from ..problem import Finding, make_finding
+
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons_io import SeenDaemons
+
     from ..loop import Loop
 
 PRIVATE_SOCKET = "/run/systemd/private"
 """systemd's own socket, for hosts without a system bus."""
-RUNNING_STATES = ("active", "reloading", "refreshing")
-UNUSABLE_STATES = ("not-found", "bad-setting", "error")
-"""The values of LoadState for a unit that does not exist or has a faulty file."""
 RECONNECT_AFTER = 5.0
 """Seconds without an answer after which the connection is made again."""
 TRUST_TIME = 2.0
 """Seconds for which a unit counts as running without a signal. A systemd that hangs sends none."""
+DAEMON_TIME = 0.5
+"""Seconds after which a unit's process counts as its daemon. One that `su` starts leaves the unit before that."""
+_OF_SERVICE = ("Type", "ExecStart", "ExecStop", "ExecMainCode", "TasksCurrent")
 _SYSTEMD = "org.freedesktop.systemd1"
 _MANAGER = DBusAddress("/org/freedesktop/systemd1", _SYSTEMD, f"{_SYSTEMD}.Manager")
 
@@ -43,12 +49,22 @@ def object_path(unit: str) -> str:
     return f"/org/freedesktop/systemd1/unit/{label}"
 
 
+def _format_property(value: Any) -> str:
+    """Return a value as `systemctl show` prints it; of a command only the program."""
+    if isinstance(value, list):
+        return " ".join(item if isinstance(item, str) else f"path={item[0]}" for item in value)
+    return str(value)
+
+
 class Units:
     """One connection to systemd, made when it is needed. `error` says why the last one failed."""
 
-    def __init__(self, loop: Loop) -> None:
+    def __init__(self, loop: Loop, seen: SeenDaemons) -> None:
         self.error = ""
-        self._loop = loop
+        self.lone: list[str] = []
+        """The units beside which no port, process or script is tracked."""
+        self._states: dict[str, str] = {}
+        self._loop, self._seen = loop, seen
         self._socket: socket.socket | None = None
         self._authenticator, self._parser = Authenticator(), Parser()
         self._queued = b""
@@ -60,29 +76,66 @@ class Units:
         """By unit, whether its signals arrive. It has no entry until they have been requested."""
         self._running: dict[str, tuple[str, float]] = {}
         """By unit, the last state and until when it holds."""
+        self._pending: dict[str, tuple[float, list[Callable[[str], None]]]] = {}
+        """By unit, since when systemd is being asked, and who waits for the result."""
+        self._signals = 0
+        self._daemon_since: dict[str, float] = {}
 
     def ask(self, unit: str, answer: Callable[[str], None]) -> None:
-        """Call `answer` with the unit's ActiveState; never, if systemd does not report it.
-
-        systemd calls every name that it cannot load inactive. The answer for such a unit is its LoadState.
-        """
+        """Call `answer` with the unit's state, as daemons.py judges it; never, if systemd does not respond."""
         known, until = self._running.get(unit, ("", 0.0))
         if self._loop.now() < until:
             answer(known)
             return
+        began_at, answers = self._pending.get(unit, (-math.inf, []))
+        if self._loop.now() - began_at <= RECONNECT_AFTER:  # further questions would only keep a slow systemd busy
+            answers.append(answer)
+        else:
+            self._examine(unit, [answer])
 
-        def on_active_state(state: str) -> None:
-            if state in RUNNING_STATES and is_watched:
-                self._running[unit] = state, self._loop.now() + TRUST_TIME
-            elif state in RUNNING_STATES and self._is_subscribed and unit not in self._is_watched:
-                self._watch(unit)
-            if state == "inactive":
-                self._get(unit, "LoadState", lambda load_state: answer(state if load_state == "loaded" else load_state))
-            else:
-                answer(state)
+    def _examine(self, unit: str, answers: list[Callable[[str], None]]) -> None:
+        self._pending[unit] = self._loop.now(), answers
+        questions, signals = daemons.examine(unit, self._seen.has), self._signals
+        was_watched: dict[str, bool] = {}
 
-        is_watched = self._is_watched.get(unit)
-        self._get(unit, "ActiveState", on_active_state)
+        def put(question: daemons.Question) -> None:
+            was_watched.setdefault(question[0], self._is_watched.get(question[0], False))
+            self._get(*question, on_value)
+
+        def on_value(value: str) -> None:
+            try:
+                put(questions.send(value))
+            except StopIteration as end:
+                is_current = all(was_watched.values()) and signals == self._signals
+                self._keep_result(unit, end.value, list(was_watched), is_current=is_current)
+                self._pending.pop(unit, None)
+                for answer in answers:
+                    answer(end.value.state)
+
+        put(next(questions))
+
+    def _keep_result(self, unit: str, result: daemons.Result, asked: list[str], *, is_current: bool) -> None:
+        """Record the daemons, and spare further questions while signals would tell of a change in the asked units."""
+        now, self._states[unit] = self._loop.now(), result.state
+        since = self._daemon_since[unit] = min(now, self._daemon_since.get(unit, now)) if result.daemons else math.inf
+        is_young = bool(result.daemons) and now - since < DAEMON_TIME
+        if is_young or result.state not in (*daemons.RUNNING_STATES, daemons.ENDED):
+            return
+        for name in result.daemons:
+            self._seen.add(name)
+        if is_current:
+            self._running[unit] = result.state, now + TRUST_TIME
+        for name in asked:
+            if self._is_subscribed and name not in self._is_watched:
+                self._watch(name)
+
+    def list_problems(self) -> list[Finding]:
+        """List the units whose daemon nothing watches."""
+        return [
+            make_finding("unit-unwatched", unit, f"{unit} is {daemons.UNKNOWN}, so no failure of it moves the VIP")
+            for unit in self.lone
+            if self._states.get(unit) == daemons.UNKNOWN
+        ]
 
     def _watch(self, unit: str) -> None:
         """Request the signals of a unit. They have its real name, such as mariadb.service for mysql.service."""
@@ -95,8 +148,9 @@ class Units:
         self._get(unit, "Id", on_name)
 
     def _get(self, unit: str, name: str, answer: Callable[[str], None]) -> None:
-        question = Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.Unit")).get(name)
-        self._call(question, lambda reply: answer(reply.body[0][1]))
+        interface = "Service" if name in _OF_SERVICE else "Unit"
+        question = Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.{interface}")).get(name)
+        self._call(question, lambda reply: answer(_format_property(reply.body[0][1])))
 
     def _call(self, message: Message, on_reply: Callable[[Message], None]) -> None:
         if self._waiting and self._loop.now() - self._last_activity_at > RECONNECT_AFTER:
@@ -155,6 +209,7 @@ class Units:
     def _handle(self, message: Message) -> None:
         if message.header.message_type is MessageType.signal:
             self._running.clear()
+            self._signals += 1
         answer = self._waiting.pop(message.header.fields.get(HeaderFields.reply_serial), None)
         if answer is None:
             return
@@ -163,11 +218,13 @@ class Units:
             self.error = ""
             answer(message)
         else:
+            self._pending.clear()
             self.error = str(message.body[0] if message.body else message.header.fields.get(HeaderFields.error_name))
 
     def _close(self, reason: str) -> None:
         self.error = reason
         self._waiting.clear()
+        self._pending.clear()
         self._is_subscribed, self._is_watched, self._running = False, {}, {}
         if self._socket is not None:
             self._loop.forget(self._socket.fileno())

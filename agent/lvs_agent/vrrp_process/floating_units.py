@@ -59,7 +59,6 @@ CLAIM_INTERVAL = 1.0
 _SETTINGS = acquisition.Settings(has_verify=False, timeout=math.inf, interval=math.inf, attempts=1)
 _DEMOTIONS = (Reason.UNIT_FAILED, Reason.UNIT_RESTED)
 _SUBJECT, _IDENT = "units", "\0run "
-_COMMANDS = {"start": start_units, "stop": stop_units}
 
 
 @dataclass(eq=False)
@@ -286,7 +285,8 @@ class FloatingUnits:
         group.job = (f"{_IDENT}{next(self._numbers)}", verb)
         if verb == "start" or not (group.is_silent or group.phase is Phase.STUCK):
             log.info("(%s) %ss %s", group.name, verb, ", ".join(group.units))
-        call = functools.partial(_COMMANDS[verb], group.units, self._permits)
+        stop = functools.partial(stop_units, were_serving=not (group.is_silent or group.error))
+        call = functools.partial(start_units if verb == "start" else stop, group.units, self._permits)
         argv = (verb, *group.units)
         self._ports.start(Job(argv, timeout=JOB_TIMEOUT, ident=group.job[0], capture=True, keyword="run", call=call))
 

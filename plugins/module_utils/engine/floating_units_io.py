@@ -13,15 +13,22 @@ import contextlib
 import glob
 import os
 import re
-from collections.abc import Collection, Sequence
+import time
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
 from ..atomic_io import replace_file
 from ..optional_io import read_text
 from ..paths import UNIT_FOLDER
 from ..programs_io import ProgramResult, run_program
+from . import daemons
+from .daemons_io import SeenDaemons, ask_systemctl, list_processes, show_unit
 
 DROP_IN = "lvs-agent-run.conf"
+EXIT_TIME = 10.0
+"""Seconds that a daemon gets to exit after its unit has stopped. Many init scripts only send the signal."""
+FORK_TIME = 1.0
+"""Seconds after the start of a unit in which its daemon may still detach. Later processes are that daemon's work."""
 _PERMIT = re.compile(r"^ConditionPathExists=(.+)$", re.MULTILINE)
 
 
@@ -37,6 +44,8 @@ def start_units(units: Sequence[str], permits: str) -> str:
     for unit in units:
         Path(permits, unit).touch()
     for unit, family in families.items():
+        if _has_ended(unit, permits):
+            _systemctl("stop", "--", *family)  # systemd would not start a unit that it calls active
         _systemctl("reset-failed", "--", *family)  # systemd refuses a unit that has failed too often
         result = _systemctl("start", "--", *family)
         if result.status:
@@ -44,16 +53,68 @@ def start_units(units: Sequence[str], permits: str) -> str:
     return ""
 
 
-def stop_units(units: Sequence[str], permits: str) -> str:
-    """Stop each unit before the one that precedes it. systemd kills one that exceeds its TimeoutStopSec."""
+def _has_ended(unit: str, permits: str) -> bool:
+    return ask_systemctl(daemons.examine(unit, SeenDaemons(permits).has)).state == daemons.ENDED
+
+
+def stop_units(units: Sequence[str], permits: str, *, were_serving: bool = False) -> str:
+    """Stop each unit before the one that precedes it. systemd kills one that exceeds its TimeoutStopSec.
+
+    were_serving: the units have worked until now, so it needs a sign of their end, not one of their life.
+    """
     for unit in units:
         Path(permits, unit).unlink(missing_ok=True)
     failures = []
-    for unit, family in reversed(_confine(units, permits).items()):
+    for family in reversed(_confine(units, permits).values()):
+        before = {member: list_processes(member) for member in family}
         result = _systemctl("stop", "--", *family)
-        if result.status and not _systemctl("is-active", "--", *family).status:
-            failures.append(f"{unit} did not stop: {_summarise(result)}")
+        for member in family:
+            shown = show_unit(member)
+            if shown["ActiveState"] not in ("inactive", "failed", ""):
+                failures.append(f"{member} did not stop: {_summarise(result) or 'it is ' + shown['ActiveState']}")
+            elif left := _wait_for_daemon(member, shown, before[member], was_serving=were_serving):
+                failures.append(f"{member} did not stop: its process {min(left)} still runs")
+            elif (
+                were_serving and _has_failed_command(shown) and not (before[member] or SeenDaemons(permits).has(member))
+            ):
+                failures.append(f"{member} did not stop: undo its work, and run `systemctl reset-failed {member}`")
     return "; ".join(failures)
+
+
+def _has_failed_command(shown: Mapping[str, str]) -> bool:
+    """Return whether a unit that needs no process to be active has failed, so that its effect may last."""
+    return shown["ActiveState"] == "failed" and shown["RemainAfterExit"] == "yes"
+
+
+def _wait_for_daemon(
+    unit: str, shown: Mapping[str, str], before: Mapping[int, float], *, was_serving: bool
+) -> set[int]:
+    """Return the processes by which a service still runs, although systemd has finished with it.
+
+    KillMode=process, which every init script has, spares the daemon's sessions and helpers on purpose.
+    """
+    if not before or not unit.endswith(".service"):
+        return set()
+    main = 0 if shown["Type"] == "oneshot" else int(shown["ExecMainPID"] or 0)
+    is_guess = False
+    if shown["KillMode"] not in ("process", "none"):
+        daemon = set(before)
+    elif main:
+        daemon = {main}
+    elif shown["ActiveState"] == "failed":
+        return set(list_processes(unit))
+    else:
+        detached_at = _read_time(shown, "ActiveEnter") + FORK_TIME
+        daemon, is_guess = {pid for pid, began_at in before.items() if began_at <= detached_at}, True
+    deadline = min(_read_time(shown, "InactiveEnter"), time.monotonic()) + EXIT_TIME
+    while (left := daemon.intersection(list_processes(unit))) and time.monotonic() < deadline:
+        time.sleep(0.05)
+    may_be_helpers = is_guess and (left != daemon or not was_serving)
+    return set() if may_be_helpers else left
+
+
+def _read_time(shown: Mapping[str, str], event: str) -> float:
+    return int(shown[f"{event}TimestampMonotonic"] or 0) / 1e6
 
 
 def list_confined(permits: str) -> dict[str, str]:
@@ -89,16 +150,15 @@ def _confine(units: Sequence[str], permits: str) -> dict[str, list[str]]:
     """
     families, needs_reload = {}, False
     for unit in units:
-        shown = _systemctl("show", "-p", "Id,LoadState,Wants,Requires,ConsistsOf,NeedDaemonReload", "--", unit).stdout
-        values = {key: text.split() for key, _sign, text in (line.partition("=") for line in shown.splitlines())}
-        if values.get("LoadState") != ["loaded"]:
+        shown = show_unit(unit)
+        if shown["LoadState"] != "loaded":
             families[unit] = [unit]
             continue
-        name = values["Id"][0]
-        parts = sorted(set(values["ConsistsOf"]).intersection((*values["Wants"], *values["Requires"])))
+        name = shown["Id"]
+        parts = sorted(set(shown["ConsistsOf"].split()).intersection(f"{shown['Wants']} {shown['Requires']}".split()))
         instances = [part for part in parts if part.startswith(f"{name.rpartition('.')[0]}@")]
         families[unit] = [name, *parts]
-        needs_reload |= values["NeedDaemonReload"] == ["yes"]
+        needs_reload |= shown["NeedDaemonReload"] == "yes"
         for member in families[unit]:
             needs_reload |= _write_drop_in(member, os.path.join(permits, unit), instances if member == name else [])
     if needs_reload:

@@ -24,7 +24,15 @@ _OTHER_SCHEDULERS = {
     "fo": "`lvs_sched: wlc`, provided that only the primary passes its checks",
 }
 """What can replace each scheduler that the short form chooses, and that some kernels lack."""
-PREREQUISITES = ("no-such-interface", "no-such-address", "module-missing", "no-such-unit", "nft-missing", "mark-in-use")
+PREREQUISITES = (
+    "no-such-interface",
+    "no-such-address",
+    "module-missing",
+    "no-such-unit",
+    "unit-unwatched",
+    "nft-missing",
+    "mark-in-use",
+)
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
@@ -55,6 +63,7 @@ class Facts(NamedTuple):
     uplinks: tuple[str, ...] = ()
     not_forwarded: Mapping[str, str] = {}
     """The sysctl that is 0, for each NAT server whose responses it stops."""
+    unwatched_units: tuple[str, ...] = ()
 
 
 def check_director(expected: Requirements, facts: Facts) -> list[Finding]:
@@ -99,8 +108,9 @@ def list_inherited(expected: Requirements, facts: Facts, words: Collection[str])
     for kind in ("interfaces", "sources", "units"):
         named[kind] = {name: keyword for name, keyword in expected[kind].items() if name in words}
     units = tuple(unit for unit in facts.missing_units if unit in named["units"])
+    unwatched = tuple(unit for unit in facts.unwatched_units if unit in words or unit.removesuffix(".service") in words)
     # Without its kernel modules or nft, no play can apply a file.
-    known = facts._replace(missing_units=units, missing_modules=[], has_nft=True)
+    known = facts._replace(missing_units=units, unwatched_units=unwatched, missing_modules=[], has_nft=True)
     return [finding.cause for finding in _check_prerequisites(named, known)]
 
 
@@ -138,6 +148,8 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
             " the play with -e lvs_ignore_findings=no-such-unit"
         )
         yield Finding(ERROR, "no-such-unit", f"this host has no unit {unit} ({expected['units'][unit]})", remedy)
+    for unit in facts.unwatched_units:
+        yield make_finding("unit-unwatched", unit, f"systemd cannot tell whether the daemon of {unit} runs")
 
 
 def _check_host(expected: Requirements, facts: Facts) -> Iterator[Finding]:

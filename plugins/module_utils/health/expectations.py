@@ -49,6 +49,7 @@ def derive(document: model.Document) -> Requirements:
             for block in track_check.list_tracked_checks(document)
             if block.unit
         },
+        "lone_units": track_check.list_lone_units(document),
         "scripts": effective.script_programs(document),
         "root_scripts": list(dict.fromkeys(path for path, _is_default in root_scripts)),
         "defaults_to_root": list(dict.fromkeys(path for path, is_default in root_scripts if is_default)),

@@ -12,6 +12,8 @@ import os
 import re
 from typing import TYPE_CHECKING
 
+from ..engine.daemons import is_unwatchable
+from ..engine.daemons_io import ask_systemctl
 from ..host import connection_table_io, ipvs_table
 from ..host.ipvs_table_io import read_table_text
 from ..optional_io import read_text
@@ -53,6 +55,7 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
         engines=list_engines(),
         is_clock_synchronised=not expected["needs_clock"] or _is_clock_synchronised(),
         missing_units=tuple(name for name in expected["units"] if host_io.is_unit_missing(name)),
+        unwatched_units=tuple(name for name in expected["lone_units"] if ask_systemctl(is_unwatchable(name))),
         table_size=connection_table_io.read_facts(),
         has_nft=host_io.find_program("nft") is not None,
         uplinks=_list_uplinks() if firewall and nat_servers else (),

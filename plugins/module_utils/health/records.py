@@ -171,6 +171,7 @@ class Requirements(TypedDict):
 
     interfaces, sources, units: the keyword that names each. gateways: of the file's routes. routed: routers learn the
     addresses from announcements. needs_clock: adverts carry the time. namespace: net_namespace, which is not examined.
+    lone_units: those beside which no port, process or script is tracked.
     scripts: the program of each vrrp_script, if it is given by its full path.
     root_scripts: with enable_script_security, the files that root runs.
     defaults_to_root: those of them that name no user of their own.
@@ -185,6 +186,7 @@ class Requirements(TypedDict):
     interfaces: dict[str, str]
     sources: dict[str, str]
     units: dict[str, str]
+    lone_units: list[str]
     scripts: dict[str, str]
     root_scripts: list[str]
     defaults_to_root: list[str]

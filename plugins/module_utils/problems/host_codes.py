@@ -30,6 +30,14 @@ CODES = (
         "correct the name, or install the service",
     ),
     Code(
+        "unit-unwatched",
+        WARNING,
+        Source.HOST | Source.PREFLIGHT | Source.AGENT,
+        "systemd sees no daemon of an active unit, and no port or process is tracked. A play refuses to add it.",
+        "restart the unit if its daemon has died, or add its `port` or `process` to `track`; give a unit that needs no"
+        " daemon `Type=oneshot` with `systemctl edit`",
+    ),
+    Code(
         "module-missing",
         ERROR,
         Source.HOST | Source.PREFLIGHT,

@@ -99,7 +99,7 @@ def _check_prerequisites(survey: Survey, engines: Mapping[str, str]) -> Iterator
                 # The host does not know which findings the operator ignores already.
                 option = f"-e lvs_ignore_findings={finding.code}"
                 remedy = finding.remedy.replace(option, survey.format_ignoring(finding.code))
-                yield finding._replace(remedy=remedy).on(host)
+                yield finding._replace(level=ERROR, remedy=remedy).on(host)
 
 
 def _is_inherited(finding: Finding, report: DirectorReport) -> bool:

@@ -103,8 +103,11 @@ class Units:
 
     error = ""
 
-    def __init__(self, loop):
+    def __init__(self, loop, _seen):
         self._loop = loop
+
+    def list_problems(self):
+        return []
 
     def ask(self, unit, answer):
         self._loop.afterwards(lambda: answer(self._loop.process.director.read_unit(unit)))

@@ -8,6 +8,7 @@ import io
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.engine import daemons_io
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import floating_units_io as units_io
 from ansible_collections.lvs.cluster.plugins.module_utils.health import director_io, expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import ProgramResult
@@ -36,14 +37,15 @@ virtual_ipaddress {
 
 class Systemd:
     def __init__(self):
-        self.commands, self.failing = [], set()
+        self.commands, self.failing, self.shown = [], set(), ""
 
     def run(self, words, **_options):
         verb, unit = words[1], words[-1]
         if verb == "show":
             parts = PART if unit == "postfix.service" else ""
             lines = f"Id={unit}\nLoadState=loaded\nWants={parts} a.target\nRequires=\nConsistsOf={parts} b.service"
-            return ProgramResult(0, f"{lines}\nNeedDaemonReload=no\n", "")
+            lines += "\nActiveState=active" * (("stop", unit) in self.failing)
+            return ProgramResult(0, "\n".join([lines, "NeedDaemonReload=no", *self.shown.split()]), "")
         if verb == "is-enabled":
             return ProgramResult(0, "enabled\n" if unit == "postfix.service" else "disabled\n", "")
         if verb in ("start", "stop", "daemon-reload"):
@@ -56,6 +58,8 @@ def systemd(monkeypatch, tmp_path):
     model = Systemd()
     monkeypatch.setattr(units_io, "UNIT_FOLDER", str(tmp_path / "system"))
     monkeypatch.setattr(units_io, "run_program", model.run)
+    monkeypatch.setattr(daemons_io, "run_program", model.run)
+    monkeypatch.setattr(units_io, "list_processes", lambda _unit: {})
     return model
 
 
@@ -78,8 +82,60 @@ def test_a_failed_start_ends_the_series_and_a_failed_stop_does_not(systemd, tmp_
     systemd.failing = {("start", "milter.service"), ("stop", PART)}
     assert units_io.start_units(UNITS, str(tmp_path)) == "milter.service did not start: Job failed"
     assert systemd.commands[-1] == "start milter.service"
-    assert units_io.stop_units(UNITS, str(tmp_path)) == "postfix.service did not stop: Job failed"
+    assert units_io.stop_units(UNITS, str(tmp_path)) == f"{PART} did not stop: Job failed"
     assert systemd.commands[-1] == "stop milter.service"
+
+
+SCRIPT = "Type=forking KillMode=process RemainAfterExit=yes ActiveEnterTimestampMonotonic=5000000 ActiveState="
+SSHD = "Type=notify KillMode=process ExecMainPID=10 ActiveState="
+ONE_SHOT = "Type=oneshot KillMode=control-group RemainAfterExit=yes ActiveState="
+BEGAN_AT = {10: 5.0, 11: 5.0, 20: 900.0}
+
+
+@pytest.mark.parametrize(
+    ("shown", "before", "after", "were_serving", "failure"),
+    [
+        pytest.param(f"{SCRIPT}failed", [10], [10], False, "process 10", id="a script fails"),
+        pytest.param(f"{SCRIPT}failed", [10], [], True, "", id="it fails after the daemon's end"),
+        pytest.param(f"{SCRIPT}failed", [], [], False, "", id="it fails because the daemon has died"),
+        pytest.param(f"{SCRIPT}inactive", [10, 20], [10], True, "process 10", id="it misses the daemon"),
+        pytest.param(f"{SCRIPT}inactive", [10, 20], [20], True, "", id="it leaves a delivery"),
+        pytest.param(f"{SCRIPT}inactive", [10, 11], [11], True, "", id="it leaves a helper"),
+        pytest.param(f"{SCRIPT}inactive", [11], [11], False, "", id="a crash has left a helper"),
+        pytest.param(f"{SSHD}failed", [20], [20], False, "", id="a crash has left a session"),
+        pytest.param(f"{SSHD}failed", [10, 20], [10, 20], False, "process 10", id="a timeout without SIGKILL"),
+        pytest.param(
+            "KillMode=mixed ExecMainPID=10 ActiveState=failed", [10, 20], [20], True, "process 20", id="worker"
+        ),
+        pytest.param(
+            "KillMode=mixed ExecMainPID=10 ActiveState=failed", [10], [], True, "", id="killed at the timeout"
+        ),
+        pytest.param(f"{ONE_SHOT}inactive", [], [], True, "", id="a one-shot"),
+        pytest.param(f"{ONE_SHOT}failed", [], [], True, "reset-failed", id="its stop fails"),
+        pytest.param(f"{ONE_SHOT}failed", [], [], False, "", id="it had failed before"),
+        pytest.param(f"{ONE_SHOT}failed", [10], [], True, "", id="systemd has killed what it started"),
+    ],
+)
+def test_a_unit_has_stopped_when_its_daemon_has(
+    systemd, tmp_path, monkeypatch, shown, before, after, were_serving, failure
+):
+    def list_processes(_unit):
+        return {pid: BEGAN_AT[pid] for pid in (after if "stop app.service" in systemd.commands else before)}
+
+    systemd.shown = shown
+    monkeypatch.setattr(units_io, "list_processes", list_processes)
+    monkeypatch.setattr(units_io, "EXIT_TIME", 0.0)
+    result = units_io.stop_units(["app.service"], str(tmp_path / "units"), were_serving=were_serving)
+    assert (failure in result, bool(result)) == (True, bool(failure))
+
+
+@pytest.mark.parametrize("had_daemon", [True, False])
+def test_only_a_unit_whose_daemon_has_ended_is_stopped_before_its_start(systemd, tmp_path, had_daemon):
+    systemd.shown = "Type=forking SubState=exited"
+    if had_daemon:
+        daemons_io.SeenDaemons(str(tmp_path / "units")).add("app.service")
+    assert units_io.start_units(["app.service"], str(tmp_path / "units")) == ""
+    assert systemd.commands[1:] == ["stop app.service"] * had_daemon + ["start app.service"]
 
 
 def test_freeing_starts_the_enabled_ones_and_spares_another_agent_s(systemd, tmp_path):

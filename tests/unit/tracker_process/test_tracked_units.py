@@ -7,9 +7,12 @@ from __future__ import annotations
 import contextlib
 import socket
 import threading
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons import ENDED, Result
+from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons_io import SeenDaemons
 from jeepney.low_level import HeaderFields, Parser
 from jeepney.wrappers import DBusAddress, new_error, new_method_return, new_signal
 
@@ -75,7 +78,8 @@ def test_a_unit_that_does_not_exist_differs_from_a_stopped_one(
             loop.stop()
 
     with socket.create_server(f"{tmp_path}/bus", family=socket.AF_UNIX) as listener:
-        properties = {"ActiveState": active, "LoadState": load, "Id": "a.service"}
+        detail = {"active": "running", "inactive": "dead"}.get(active, active)
+        properties = {"ActiveState": active, "SubState": detail, "LoadState": load, "Id": "a.service"}
         threading.Thread(target=serve, args=(listener, properties, []), daemon=True).start()
         tracker = Tracker(loop, receive, {})
         tracker.configure(conf.read(FILE, "f").document)
@@ -91,14 +95,19 @@ def test_a_unit_that_does_not_exist_differs_from_a_stopped_one(
 def test_a_running_unit_is_asked_again_after_a_signal(tmp_path, monkeypatch, refused, questions):
     monkeypatch.setenv("DBUS_SYSTEM_BUS_ADDRESS", f"unix:path={tmp_path}/bus")
     monkeypatch.setattr(units_io, "TRUST_TIME", 600.0)
-    loop, calls, properties = Loop(), [], {"ActiveState": "active", "Id": "real.service"}
-    units = units_io.Units(loop)
+    monkeypatch.setattr(units_io, "DAEMON_TIME", 0.0)
+    loop, calls, properties = Loop(), [], {"SubState": "running", "Type": "forking", "Id": "real.service"}
+    units = units_io.Units(loop, SeenDaemons(f"{tmp_path}/any"))
 
     def ask():
         """Return the state, after all else that the mock has sent before it."""
         states = []
-        units.ask("alias.service", states.append)
-        units._get("alias.service", "Id", lambda _name: loop.stop())
+
+        def on_state(state):
+            states.append(state)
+            units._get("alias.service", "Id", lambda _name: loop.stop())
+
+        units.ask("alias.service", on_state)
         loop.wake("limit", loop.now() + 20, lambda _now: loop.stop())
         loop.run()
         return states[0]
@@ -106,12 +115,37 @@ def test_a_running_unit_is_asked_again_after_a_signal(tmp_path, monkeypatch, ref
     with socket.create_server(f"{tmp_path}/bus", family=socket.AF_UNIX) as listener:
         threading.Thread(target=serve, args=(listener, properties, calls, refused), daemon=True).start()
         assert [ask() for _round in range(20)] == ["active"] * 20
-        assert [call[-1] for call in calls].count("ActiveState") in questions
+        assert [call[-1] for call in calls].count("SubState") in questions
         rules = [call[-1] for call in calls if call[1] == "AddMatch"]
         assert [units_io.object_path("real.service") in rule for rule in rules] == [True] * (refused != "Subscribe")
-        properties["ActiveState"] = "failed"
+        properties["SubState"] = "exited"
         change = new_signal(DBusAddress("/unit", interface="org.freedesktop.DBus.Properties"), "PropertiesChanged")
         calls[0][0].sendall(change.serialise(serial=2))
         ask()
-        assert ask() == "failed"
+        assert ask() == ENDED
         units._close("")
+
+
+def test_a_slow_systemd_gets_no_second_question_about_a_unit(monkeypatch):
+    units, questions, states = units_io.Units(Loop(), SeenDaemons("")), [], []
+    monkeypatch.setattr(units, "_get", lambda _unit, _name, on_value: questions.append(on_value))
+    for _poll in range(3):
+        units.ask("a.service", states.append)
+    (on_value,) = questions
+    on_value("running")
+    assert states == ["active"] * 3
+
+
+def test_a_process_that_leaves_the_unit_at_once_is_not_its_daemon(tmp_path, monkeypatch):
+    loop, seen = Loop(), SeenDaemons(f"{tmp_path}/any")
+    units = units_io.Units(loop, seen)
+    running = Result("active", ("a.service",))
+    for now, result, is_seen in [
+        (0, running, False),
+        (0.2, Result("inactive"), False),
+        (9, running, False),
+        (10, running, True),
+    ]:
+        monkeypatch.setattr(units, "_loop", SimpleNamespace(now=lambda now=now: now))
+        units._keep_result("a.service", result, [], is_current=False)
+        assert seen.has("a.service") is is_seen

@@ -45,6 +45,22 @@ def list_checks_of(document: Document, instance: VrrpInstance) -> list[VrrpTrack
     return [block for block in list_tracked_checks(document) if block.name in names] if names else []
 
 
+def list_lone_units(document: Document) -> list[str]:
+    """The units of `run` and of checks whose instance tracks no port, process or script that could tell more."""
+    lone: list[str] = []
+    for instance in document.vrrp_instances:
+        groups = [group for group in document.vrrp_sync_groups if instance.name in (group.group or ())]
+        checks = list_checks_of(document, instance)
+        has_other = (
+            instance.track_process
+            or instance.track_script
+            or any(one.track_process or one.track_script for one in groups)
+        )
+        if not has_other and not any(block.checks for block in checks):
+            lone += [*(instance.run or ()), *(block.unit for block in checks if block.unit)]
+    return list(dict.fromkeys(map(unit_name, lone)))
+
+
 def interval(block: VrrpTrackCheck) -> float:
     """The seconds between two runs."""
     return block.interval or 1.0
