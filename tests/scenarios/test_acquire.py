@@ -220,6 +220,28 @@ def test_a_sync_group_yields_as_one():
     assert (d1.vips, len(d2.vips), d1.list_priorities()) == (set(), 2, [1, 1])
 
 
+@pytest.mark.parametrize(
+    ("group", "lines", "runs"), [(GROUP, COMMANDS, 1), ("", COMMANDS, 2), (GROUP, ONLY_ACQUIRE, 2)]
+)
+def test_the_same_commands_run_once_for_vips_that_move_together(group, lines, runs):
+    cloud = Cloud(*(group + write_instance(each) + write_instance(each, lines, "W", 81) for each in (200, 100)))
+    d1, d2 = cloud.directors
+    if runs > 1:
+        d1.list_running = d2.list_running = list  # the provider may be called for both at a time
+    assert (cloud.serves(50), d1.list_runs().count("acquire")) == ("d1", runs)
+    d1.cut_power()
+    assert (cloud.serves(10), d2.list_runs().count("acquire"), d2.list_codes()) == ("d2", runs, [])
+
+
+def test_the_commands_run_once_more_for_a_new_member():
+    cloud = Cloud(write_instance(200))
+    (d1,) = cloud.directors
+    cloud.run(50)
+    d1.reload(GROUP + write_instance(200, name="W", vrid=81) + write_instance(200))
+    cloud.run(20)
+    assert (len(d1.vips), d1.list_runs().count("acquire"), d1.list_codes()) == (2, 2, [])
+
+
 def test_an_instance_outside_the_group_stays():
     cloud = Cloud(*(write_instance(each) + write_instance(each, "", "W", 81) for each in (200, 100)))
     cloud.directors[0].fault = "denied"

@@ -73,7 +73,8 @@ class Ports:
 class _Subject:
     """A virtual router with commands. It outlasts a reload that renames the instance."""
 
-    name: str
+    names: list[str]
+    """Its instance, and the other members of its sync group that have the same commands."""
     router: VirtualRouter
     commands: Commands
     vips: frozenset[bytes]
@@ -90,6 +91,10 @@ class _Subject:
     """With these commands and VIPs. Before that, a `verify` that precedes `acquire` is expected to fail."""
     is_changed: bool = False
     """A reload has changed a command or the VIPs, and no attempt has succeeded since."""
+
+    @property
+    def name(self) -> str:
+        return self.names[0]
 
     @property
     def fingerprint(self) -> int:
@@ -146,37 +151,47 @@ class Acquisitions:
 
     def configure(self) -> None:
         """Follow the routers' plans, at the start and after a reload."""
-        names = {router: name for name, router in self._ports.routers.items()}
+        teams = self._list_teams()
         for router, subject in list(self._subjects.items()):
-            if router not in names or router.plan.commands is None:
+            if router not in teams:
                 self._step(subject, Event.LEFT_MASTER)
                 self._loop.cancel(("acquire", subject))
                 del self._subjects[router]
-        for router, name in names.items():
-            if router.plan.commands is None:
-                continue
+        for router, (commands, names) in teams.items():
+            vips = frozenset(vip for name in names for vip in self._ports.routers[name].virtual)
             if router in self._subjects:
-                self._update(self._subjects[router], name, router.plan.commands)
+                self._update(self._subjects[router], names, commands, vips)
             else:
-                self._add(name, router, router.plan.commands)
+                self._add(_Subject(names, router, commands, vips, self._make_ident()))
         self._inherited = {}
         self._publish()
 
-    def _add(self, name: str, router: VirtualRouter, commands: Commands) -> None:
-        subject = _Subject(name, router, commands, router.virtual, self._make_ident())
-        self._subjects[router] = subject
-        record = self._inherited.get(name)
+    def _list_teams(self) -> dict[VirtualRouter, tuple[Commands, list[str]]]:
+        """Return the members of each sync group that have the same commands, by the router for which those run.
+
+        The commands are told no VIP, so one run serves them all. A router that has run them keeps that task.
+        """
+        teams: dict[tuple[str, Commands], list[str]] = {}
+        routers = self._ports.routers
+        for name, router in sorted(routers.items(), key=lambda item: item[1] not in self._subjects):
+            if router.plan.commands is not None:
+                teams.setdefault((self._ports.members(name)[0], router.plan.commands), []).append(name)
+        return {routers[names[0]]: (commands, names) for (_group, commands), names in teams.items()}
+
+    def _add(self, subject: _Subject) -> None:
+        self._subjects[subject.router] = subject
+        record = next((self._inherited[name] for name in subject.names if name in self._inherited), None)
         if record is not None:
             subject.acquisition, subject.errors = record.acquisition, record.errors
             if record.fingerprint != subject.fingerprint:
                 subject.acquisition = replace(record.acquisition, is_verified=False)
             subject.has_succeeded = subject.acquisition.is_verified
-        if router.machine.state is State.MASTER:
+        if subject.router.machine.state is State.MASTER:
             self._step(subject, Event.BECAME_MASTER)
 
-    def _update(self, subject: _Subject, name: str, commands: Commands) -> None:
+    def _update(self, subject: _Subject, names: list[str], commands: Commands, vips: frozenset[bytes]) -> None:
         old, fingerprint = subject.commands, subject.fingerprint
-        subject.name, subject.commands, subject.vips = name, commands, subject.router.virtual
+        subject.names, subject.commands, subject.vips = names, commands, vips
         if fingerprint != subject.fingerprint:
             subject.is_changed = True
             self._step(subject, Event.CHANGED)
@@ -312,7 +327,7 @@ class Acquisitions:
     def status(self) -> dict[str, status_types.Acquisition]:
         """JSON-able, by instance."""
         return {
-            subject.name: {
+            name: {
                 "state": subject.acquisition.state.value,
                 "verified": subject.acquisition.is_verified,
                 "failures": subject.acquisition.failures,
@@ -322,6 +337,7 @@ class Acquisitions:
                 "output": "; ".join(filter(None, (subject.outputs.get(word) for word in sorted(subject.errors)))),
             }
             for subject in self._subjects.values()
+            for name in subject.names
         }
 
     def list_problems(self) -> Iterable[Finding]:
