@@ -3,21 +3,26 @@
 """Asks the network whether a master with none of our advertised addresses is a partner all the same.
 
 Adverts do not list the excluded addresses. If another host has one while no known master is heard, it is that master.
+And IPv6 adverts come from a link-local address, so only its MAC address shows that a linked director sends them.
 """
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ..vrrp.packet import Discard
 from ..vrrp.router import active_down_interval
-from .rival_probe import encode_probe
+from .rival_probe import encode_probe, select_vip
 
 if TYPE_CHECKING:
-    from ..link.state import Links
+    from ..link.state import Address, Links
     from ..loop import Loop
     from ..vrrp.listener_io import Listener
     from .instance import VirtualRouter
+
+MAX_PROBED = 1000
+"""The most addresses that are remembered. Anybody can invent senders."""
 
 
 class Strangers:
@@ -26,17 +31,28 @@ class Strangers:
     def __init__(self, loop: Loop, listener: Listener, read_links: Callable[[], Links]) -> None:
         self._loop, self._listener, self._read_links = loop, listener, read_links
         self._probed: dict[bytes, tuple[VirtualRouter, bytes, float]] = {}
-        """By excluded address: its router, the sender in question, and when it was asked for."""
+        """By address: the router that asks, the sender in question, and when it asked."""
+        self._macs: dict[bytes, bytes] = {}
+        """By address of a sender or a linked director, the reply to its last probe."""
 
     def on_advert(self, router: VirtualRouter, source: bytes) -> None:
-        """Follow a discarded advert with a probe for one excluded address, for each of them in turn."""
-        excluded = [vip for vip in router.plan.addresses if vip.address not in router.plan.advertised]
-        if not excluded or self._hears_master(router):
+        """Follow a discarded advert with a probe for one excluded address in turn, and with those for the MACs."""
+        plan = router.plan
+        if self._hears_master(router):
             return
-        vip = excluded[(router.discards[Discard.ADDRESSES.value] - 1) % len(excluded)]
-        probe = encode_probe(router.plan, vip, self._read_links())
-        if probe is not None and self._listener.listen(4 if len(vip.address) == 4 else 6, self._on_reply):
-            self._probed[vip.address] = router, source, self._loop.now()
+        if len(self._probed) > MAX_PROBED:
+            self._probed, self._macs = {}, {}
+        if excluded := [vip for vip in plan.addresses if vip.address not in plan.advertised]:
+            self._probe(router, source, excluded[(router.discards[Discard.ADDRESSES.value] - 1) % len(excluded)])
+        if plan.family == 6 and plan.partners and (vip := select_vip(plan)):
+            for address in (source, *plan.partners):
+                self._macs.pop(address, None)
+                self._probe(router, source, replace(vip, address=address))
+
+    def _probe(self, router: VirtualRouter, source: bytes, target: Address) -> None:
+        probe = encode_probe(router.plan, target, self._read_links())
+        if probe is not None and self._listener.listen(4 if len(target.address) == 4 else 6, self._on_reply):
+            self._probed[target.address] = router, source, self._loop.now()
             router.announcer.send(probe.interface.name, probe.interface.index, [probe.frame])
 
     def _on_reply(self, address: bytes, mac: bytes) -> None:
@@ -44,9 +60,13 @@ class Strangers:
         if address not in self._probed:
             return
         router, source, asked_at = self._probed[address]
-        is_own = mac != router.plan.own.vmac and any(mac == link.mac for link in self._read_links().values())
+        if address == source or address in router.plan.partners:
+            self._macs[address] = mac
+            is_partner = any(self._macs.get(source) == mac == self._macs.get(each) for each in router.plan.partners)
+        else:
+            is_partner = mac == router.plan.own.vmac or all(mac != link.mac for link in self._read_links().values())
         is_in_time = self._loop.now() - asked_at < router.plan.settings.advert_int
-        if is_in_time and not is_own and not self._hears_master(router):
+        if is_partner and is_in_time and not self._hears_master(router):
             router.heard_source = source
 
     def _hears_master(self, router: VirtualRouter) -> bool:

@@ -28,9 +28,9 @@ def test_a_stranger_with_a_higher_priority_neither_takes_the_vip_nor_prevents_a_
     vip = ours.split()[-1]
     stranger.up(instance(200, address=theirs))
     stranger.expect(lambda: stranger.has(theirs.split()[-1]))
-    master.up(instance(150, address=ours))
+    master.up(LINK.replace("10.9.0.1", "10.9.0.3") + instance(150, address=ours))
     master.expect(lambda: master.has(vip))
-    backup.up(instance(100, address=ours))
+    backup.up(LINK.replace("10.9.0.1", "10.9.0.2") + instance(100, address=ours))
     backup.expect(lambda: "vrrp-adverts-discarded" in backup.problems())
     (problem,) = backup.status()["problems"]
     assert (problem["severity"], "its own virtual_router_id" in problem["remedy"]) == ("warning", True)
@@ -84,6 +84,16 @@ def test_a_director_that_starts_with_another_vip_does_not_double_an_excluded_add
     master, backup = (first, second) if priority < 150 else (second, first)
     backup.expect(lambda: count_adverts(backup) >= 5 and segment.holders(shared) == [master])
     assert "-> MASTER" not in second.log() or master is second
+
+
+@pytest.mark.parametrize("priority", [100, 200])
+def test_linked_directors_that_share_only_a_link_local_address_have_one_master(segment, priority):
+    first, second = segment.add(), segment.add()
+    first.up(LINK.replace("10.9.0.1", "10.9.0.2") + instance(150, address="fe80::1/64\nfd00::101"))
+    first.expect(lambda: first.has("fe80::1"))
+    second.up(LINK + instance(priority, address="fe80::1/64\nfd00::100"))
+    master, backup = (first, second) if priority < 150 else (second, first)
+    backup.expect(lambda: count_adverts(backup) >= 5 and segment.holders("fe80::1") == [master])
 
 
 def test_a_stranger_takes_no_excluded_address_either(segment):
