@@ -35,6 +35,7 @@ class Command:
 GROUPS: dict[str, dict[str, Command]] = {
     "Status and troubleshooting": {
         "status": Command("cli.operate", "status", "", "show problems, VRRP states and real servers."),
+        "is-master": Command("cli.operate", "is_master", "[NAME]", "exit with 0 only on the master, for cron jobs."),
         "doctor": Command("cli.doctor", "main", "[FILE]", "find what keeps this host from serving, with remedies."),
         "segment": Command("cli.compare", "segment", "[FILE]", "look for split brain and other hosts with the VIPs."),
         "ipvs": Command("cli.ipvs", "main", "[ACTION]", "list, save or restore the IPVS table, like ipvsadm."),

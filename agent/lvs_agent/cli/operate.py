@@ -163,10 +163,24 @@ def _try_request(
         return None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
-        others = [record for record in agents.list_running() if record.socket_path != path]
+        others = [record for record in agents.list_running() if not path.startswith(record.socket_path)]
         advice = agents.format_choices(others) or "; see systemctl status lvs-agent"
         print(f"lvs-agent: no agent responds at {path} ({reason}){advice}", file=sys.stderr)
         return None
+
+
+def is_master(arguments: list[str]) -> int:
+    """Return the agent's verdict as the exit status. A backup prints nothing, because cron would mail it."""
+    p = request_parser("is-master", "Tell by the exit status whether this host is master. Any user may ask.")
+    p.epilog = "exit status: 0 master; 1 not master; 2 NAME is unknown or needed; 3 the agent does not respond"
+    p.add_argument("name", nargs="?", default="", help="a VIP, instance or sync group; needed if VIPs move separately")
+    options = p.parse_args(arguments)
+    request = {"command": "is-master", "name": options.name}
+    answer = require_answer(_try_request(unix.ask, request, options.socket + unix.PUBLIC_SUFFIX))
+    verdict: int = answer.get("verdict", UNREADABLE)
+    if verdict in (REFUSED, UNREADABLE):
+        raise CommandError(verdict, answer.get("text") or answer["error"])
+    return verdict
 
 
 def status(arguments: list[str]) -> int:

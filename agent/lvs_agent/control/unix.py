@@ -28,6 +28,8 @@ if TYPE_CHECKING:
     from ..loop import Loop
 
 PATH = CONTROL_SOCKET
+PUBLIC_SUFFIX = ".public"
+"""Follows the path of the control socket in that of the one for all users (parent/master_socket.py)."""
 MAX_CLIENTS = 32
 """The most connections at once, each for root and for all others; beyond that the longest idle one is closed."""
 MAX_UNREAD = 64 << 20
@@ -38,7 +40,8 @@ _CHUNK_SIZE = 1 << 20
 class Server:
     """Listens at `path` on an event loop. Raises OSError if the socket cannot be created."""
 
-    def __init__(self, loop: Loop, path: str, handler: Handler) -> None:
+    def __init__(self, loop: Loop, path: str, handler: Handler, *, is_public: bool = False) -> None:
+        self._umask = 0o111 if is_public else 0o177
         self.loop, self.path, self.handler = loop, path, handler
         self.clients: set[Client] = set()
         self.group: str | None = None
@@ -49,7 +52,7 @@ class Server:
         if os.path.exists(self.path) and stat.S_ISSOCK(os.stat(self.path).st_mode):
             os.unlink(self.path)
         self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK | socket.SOCK_CLOEXEC)
-        before = os.umask(0o177)  # mode 0600 from the start
+        before = os.umask(self._umask)  # the right mode from the start
         try:
             self.sock.bind(self.path)
         except OSError:

@@ -1,32 +1,67 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The answer to /master/NAME: 200 only if the VRRP process has just said that it is MASTER. Pure."""
+"""The answer to /master/NAME and to `is-master`, from what the VRRP process has just said. Pure."""
 
 from __future__ import annotations
 
+import contextlib
+import enum
+from ipaddress import ip_interface
 from typing import TYPE_CHECKING
 
 from ..text import printable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Group, Instance, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status, Vrrp
+
+PROBE_TIMEOUT, PROBE_PAUSE = 1.0, 0.1
+"""Seconds that a question waits for the VRRP process, and the least between two queries of it."""
 
 
-def judge(status: Status, name: str) -> tuple[bool, str]:
-    """Whether this director is the master of an instance or sync group, and a line that says so or why not."""
+class Verdict(enum.IntEnum):
+    """The values are the exit statuses of `is-master`."""
+
+    MASTER = 0
+    NOT_MASTER = 1
+    BAD_NAME = 2
+    UNKNOWN = 3
+
+
+def judge(status: Status, name: str) -> tuple[Verdict, str]:
+    """Return whether this director is master, and a line that says so or why not.
+
+    name: an instance, a sync group or a VIP; '' for all instances.
+    """
     vrrp = status.get("vrrp")
     if not vrrp:
-        return False, "the VRRP process does not respond" if "vrrp" in status["processes"] else "VRRP does not run"
-    one: Instance | Group | None = vrrp["instances"].get(name) or vrrp["groups"].get(name)
-    if one is None:
-        return False, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}"
-    if one["state"] != "MASTER":
-        return False, one["state"]
-    # A refused route does not count: no other director would answer 200 instead, and the address is served.
-    names = [name] if name in vrrp["instances"] else vrrp["groups"][name]["members"]
+        is_silent = "vrrp" in status["processes"]
+        return Verdict.UNKNOWN, "the VRRP process does not respond" if is_silent else "VRRP does not run"
+    names = _select_instances(vrrp, name)
+    if not names:
+        return Verdict.BAD_NAME, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}, or has that VIP"
+    if len(names) > 1 and not any(set(names) <= set(group["members"]) for group in vrrp["groups"].values()):
+        return Verdict.BAD_NAME, f"name one of {printable(', '.join(names))}: they may have different masters"
     for member in names:
         instance = vrrp["instances"][member]
+        if instance["state"] != "MASTER":
+            return Verdict.NOT_MASTER, instance["state"]
+        # A refused route does not count: no other director would be master instead, and the address is served.
         for address, error in instance.get("refused_addresses", {}).items():
             if address in instance["virtual_ipaddress"]:
-                return False, f"not serving: ({printable(member)}) the kernel refuses {address}: {error}"
-    return True, "MASTER"
+                return Verdict.NOT_MASTER, f"not serving: ({printable(member)}) the kernel refuses {address}: {error}"
+    return Verdict.MASTER, "MASTER"
+
+
+def _select_instances(vrrp: Vrrp, name: str) -> list[str]:
+    instances = vrrp["instances"]
+    if not name or name in instances:
+        return [name] if name else list(instances)
+    if name in vrrp["groups"]:
+        return vrrp["groups"][name]["members"]
+    with contextlib.suppress(ValueError):
+        name = str(ip_interface(name).ip)
+    return [
+        each
+        for each, one in instances.items()
+        if name in (*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"])
+    ]

@@ -17,8 +17,8 @@ from functools import cache
 from typing import TYPE_CHECKING, Callable
 
 from ..text import octets
-from . import mastership_probe
 from .http_io import PROBE_PREFIX, Reply, Request, Response, make_text_response
+from .mastership_probe import PROBE_PAUSE, PROBE_TIMEOUT, Verdict, judge
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -30,8 +30,6 @@ if TYPE_CHECKING:
 log = logging.getLogger("lvs-agent")
 
 METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8"
-PROBE_TIMEOUT, PROBE_PAUSE = 1.0, 0.1
-"""Seconds that a probe waits for the VRRP process, and the least between two queries of it."""
 MIN_REUSE, MAX_REUSE, REUSE_FACTOR = 0.5, 4.0, 10
 """The page's status is used again for ten times as long as it took to make, within these seconds."""
 Answers = Callable[[Request], Response]
@@ -179,7 +177,7 @@ class Routes:
 
 def _read_probe(status: Status) -> Answers:
     def answer(request: Request) -> Response:
-        is_master, line = mastership_probe.judge(status, request.path[len(PROBE_PREFIX) :])
-        return make_text_response(200 if is_master else 503, line)
+        verdict, line = judge(status, request.path[len(PROBE_PREFIX) :])
+        return make_text_response(200 if verdict is Verdict.MASTER else 503, line)
 
     return answer

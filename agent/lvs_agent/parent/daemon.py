@@ -44,6 +44,7 @@ from . import ability, observers, restart, settings_io
 from . import status as parent_status
 from .child import Child, ChildKind, log_bug
 from .handover import Handover
+from .master_socket import MasterSocket
 from .primaries_file_io import PrimariesFile
 from .relay import Relay, SharedReloads
 from .stop_signals_io import StopSignals
@@ -92,6 +93,7 @@ class Parent:
         self.last_refusal: list[str] = []
         self.statuses = parent_status.Statuses(self.loop, self.children, self._own_status, self._list_problems)
         self.status = self.statuses.request
+        self._master_socket = MasterSocket(self.loop, options.socket_path, self.status)
         self.history = History()
         self.routes = Routes(self.loop, self.status, callbacks.add_traffic, self.history.list_latest, config.document)
         self.exposition = Listener(self.loop, self.routes.serve)
@@ -169,6 +171,7 @@ class Parent:
             return EXEC_AGAIN
         if self.server is not None:
             self.server.close(unlink=True)
+        self._master_socket.close(unlink=True)
         for path in (
             self.handover.path,
             self.handover.path + CLAIM,
@@ -199,6 +202,7 @@ class Parent:
             if str(error) != self._socket_error:
                 self._socket_error = str(error)
                 log.error("no control socket at %s: %s", self.options.socket_path, error.strerror)
+        self._master_socket.maintain()
         self.mastership_requests.retry()
         self._primaries.maintain(self.loop.now())
         self.loop.wake("control socket", self.loop.now() + SOCKET_CHECK_INTERVAL, self._maintain_socket)
@@ -293,6 +297,7 @@ class Parent:
         """Close the parent's sockets in a newly forked child."""
         if self.server is not None:
             self.server.close(unlink=False)
+        self._master_socket.close(unlink=False)
         self.exposition.abandon()
         self.table_store.abandon()
         self._stop_signals.abandon()

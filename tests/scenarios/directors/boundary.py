@@ -96,9 +96,11 @@ class _Title:
 class _ControlSocket(processes.Descriptor):
     admit = renew = _ignore
 
-    def __init__(self, _loop, path, answer):
+    def __init__(self, _loop, path, answer, *, is_public=False):
         super().__init__()
-        self.path, self.answer, self.process.director.control = path, answer, self
+        self.path, self.answer = path, answer
+        if not is_public:
+            self.process.director.control = self
 
     def close(self, **_options):
         super().close()

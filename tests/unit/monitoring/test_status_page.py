@@ -190,7 +190,20 @@ def test_a_server_that_is_up_without_clients_is_not_counted(idle) -> None:
     ],
 )
 def test_the_probe(status, name, is_master) -> None:
-    assert mastership_probe.judge(status, name)[0] is is_master
+    assert (mastership_probe.judge(status, name)[0] is mastership_probe.Verdict.MASTER) is is_master
+
+
+@pytest.mark.parametrize(
+    ("name", "members", "verdict"),
+    [("", "AB", 1), ("", "A", 2), ("2001:DB8:0::1/64", "", 0), ("192.0.2.2", "", 1), ("fe80::1", "", 2), ("C", "", 2)],
+)
+def test_a_vip_names_its_instance_and_separate_ones_need_a_name(name, members, verdict) -> None:
+    instances = {
+        "A": {"state": "MASTER", "virtual_ipaddress": ["fe80::1", "2001:db8::1"], "virtual_ipaddress_excluded": []},
+        "B": {"state": "BACKUP", "virtual_ipaddress": ["fe80::1"], "virtual_ipaddress_excluded": ["192.0.2.2"]},
+    }
+    status = {"vrrp": {"instances": instances, "groups": {"G": {"members": list(members)}}}}
+    assert mastership_probe.judge(status, name)[0] == verdict
 
 
 def test_no_secret_is_public() -> None:
