@@ -176,7 +176,8 @@ def is_master(arguments: list[str]) -> int:
     p.add_argument("name", nargs="?", default="", help="a VIP, instance or sync group; needed if VIPs move separately")
     options = p.parse_args(arguments)
     request = {"command": "is-master", "name": options.name}
-    answer = require_answer(_try_request(unix.ask, request, options.socket + unix.PUBLIC_SUFFIX))
+    path = os.path.realpath(options.socket) + unix.PUBLIC_SUFFIX  # the default one may be a link
+    answer = require_answer(_try_request(unix.ask, request, path))
     verdict: int = answer.get("verdict", UNREADABLE)
     if verdict in (REFUSED, UNREADABLE):
         raise CommandError(verdict, answer.get("text") or answer["error"])

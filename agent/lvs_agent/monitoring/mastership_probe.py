@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import enum
 from ipaddress import ip_interface
 from typing import TYPE_CHECKING
@@ -58,10 +57,12 @@ def _select_instances(vrrp: Vrrp, name: str) -> list[str]:
         return [name] if name else list(instances)
     if name in vrrp["groups"]:
         return vrrp["groups"][name]["members"]
-    with contextlib.suppress(ValueError):
-        name = str(ip_interface(name).ip)
+    try:
+        vip = str(ip_interface(name).ip)
+    except ValueError:
+        return []
     return [
         each
         for each, one in instances.items()
-        if name in (*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"])
+        if vip in (*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"])
     ]

@@ -26,18 +26,17 @@ class SeenDaemons:
     """The units that have had a daemon since the host booted. path: any file or folder in the agent's run directory."""
 
     def __init__(self, path: str) -> None:
-        self._folder = Path(path).parent / "daemons" if path else None
+        self._folder = os.path.dirname(path)
 
     def has(self, unit: str) -> bool:
         """Return whether the unit is among them."""
-        return self._folder is not None and os.path.exists(self._folder / unit)
+        return bool(self._folder) and os.path.exists(f"{self._folder}/daemon-{unit}")
 
     def add(self, unit: str) -> None:
         """Record a unit. If that fails, the end of its daemon is only reported."""
-        if self._folder is not None:
+        if self._folder:
             with contextlib.suppress(OSError):
-                self._folder.mkdir(exist_ok=True)
-                (self._folder / unit).touch()
+                Path(self._folder, f"daemon-{unit}").touch()
 
 
 def show_unit(unit: str) -> defaultdict[str, str]:

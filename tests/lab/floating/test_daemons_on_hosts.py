@@ -70,7 +70,7 @@ class Host:
         assert is_reached, f"{self.read_states()}\n{self.problems}\n{self.sh('journalctl -n 40')}"
 
     def kill(self, unit):
-        assert wait(lambda: unit in self.sh("ls /run/lvs-agent/daemons").split(), 20, 0.5) is not None
+        assert wait(lambda: f"daemon-{unit}" in self.sh("ls /run/lvs-agent").split(), 20, 0.5) is not None
         self.sh(f"kill $(find /sys/fs/cgroup -path '*/{unit}/cgroup.procs' | xargs cat)")
 
 

@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
     Facts,
     check_director,
     check_service_addresses,
+    list_inherited,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.snapshot import list_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
@@ -160,6 +161,14 @@ def test_a_tracked_unit_that_the_host_lacks_is_an_error():
     assert list(expected["units"]) == ["a.service"]
     (finding,) = check_director(expected, HEALTHY._replace(missing_units=("a.service",)))
     assert finding[:3] == ("error", "no-such-unit", "this host has no unit a.service (unit of vrrp_track_check a)")
+
+
+@pytest.mark.parametrize(("words", "is_inherited"), [(["a"], True), (["a.service"], True), (["b"], False)])
+def test_a_unit_whose_daemon_systemd_cannot_see_is_inherited_by_either_name(words, is_inherited):
+    expected, facts = expect(router("@lvs_agent run a")), HEALTHY._replace(unwatched_units=("a.service",))
+    (finding,) = check_director(expected, facts)
+    assert (finding.code, expected["lone_units"]) == ("unit-unwatched", ["a.service"])
+    assert (finding.cause in list_inherited(expected, facts, words)) is is_inherited
 
 
 @pytest.mark.parametrize(

@@ -38,6 +38,14 @@ def test_only_faults_that_no_play_repairs_stop_it():
     assert check(cluster) == [f"d2 error {code}" for code in codes[:4]]
 
 
+@pytest.mark.parametrize(("inherited", "level"), [([], "error"), (["cause"], "warning")])
+def test_a_unit_whose_daemon_nothing_watches_stops_only_the_play_that_adds_it(inherited, level):
+    cluster = Cluster()
+    findings = [Finding("warning", "unit-unwatched", "cause", "")]
+    cluster.director("d2").update(engine="agent", findings=findings, inherited=inherited)
+    assert check(cluster) == [f"d2 {level} unit-unwatched"]
+
+
 @pytest.mark.parametrize(
     ("holders", "others", "without", "is_refused"),
     [
