@@ -26,10 +26,10 @@ class Verdict(enum.IntEnum):
     UNKNOWN = 3
 
 
-def judge(status: Status, name: str) -> tuple[Verdict, str]:
+def judge(status: Status, name: str | None) -> tuple[Verdict, str]:
     """Return whether this director is master, and a line that says so or why not.
 
-    name: an instance, a sync group or a VIP; '' for all instances.
+    name: an instance, a sync group or a VIP; None for all instances.
     """
     vrrp = status.get("vrrp")
     if not vrrp:
@@ -37,7 +37,10 @@ def judge(status: Status, name: str) -> tuple[Verdict, str]:
         return Verdict.UNKNOWN, "the VRRP process does not respond" if is_silent else "VRRP does not run"
     names = _select_instances(vrrp, name)
     if not names:
-        return Verdict.BAD_NAME, f"no vrrp_instance or vrrp_sync_group is named {printable(name)}, or has that VIP"
+        return (
+            Verdict.BAD_NAME,
+            f"no vrrp_instance or vrrp_sync_group is named {printable(name or '')}, or has that VIP",
+        )
     if len(names) > 1 and not any(set(names) <= set(group["members"]) for group in vrrp["groups"].values()):
         return Verdict.BAD_NAME, f"name one of {printable(', '.join(names))}: they may have different masters"
     for member in names:
@@ -51,10 +54,12 @@ def judge(status: Status, name: str) -> tuple[Verdict, str]:
     return Verdict.MASTER, "MASTER"
 
 
-def _select_instances(vrrp: Vrrp, name: str) -> list[str]:
+def _select_instances(vrrp: Vrrp, name: str | None) -> list[str]:
     instances = vrrp["instances"]
-    if not name or name in instances:
-        return [name] if name else list(instances)
+    if name is None:
+        return list(instances)
+    if name in instances:
+        return [name]
     if name in vrrp["groups"]:
         return vrrp["groups"][name]["members"]
     try:

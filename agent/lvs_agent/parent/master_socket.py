@@ -63,7 +63,7 @@ class MasterSocket:
         def on_status(text: str) -> None:
             status = json.loads(text)
             for name, answer in waiting:
-                verdict, line = judge(status, name)
+                verdict, line = judge(status, name or None)
                 answer({"verdict": verdict, "text": line})
 
         self._request_status(on_status, "vrrp", PROBE_TIMEOUT)

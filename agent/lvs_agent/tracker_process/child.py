@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts."""
+"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts.
+
+Long because the results of all kinds of condition meet only here.
+"""
 
 from __future__ import annotations
 

@@ -195,7 +195,14 @@ def test_the_probe(status, name, is_master) -> None:
 
 @pytest.mark.parametrize(
     ("name", "members", "verdict"),
-    [("", "AB", 1), ("", "A", 2), ("2001:DB8:0::1/64", "", 0), ("192.0.2.2", "", 1), ("fe80::1", "", 2), ("C", "", 2)],
+    [
+        (None, "AB", 1),
+        (None, "A", 2),
+        ("2001:DB8:0::1/64", "", 0),
+        ("192.0.2.2", "", 1),
+        ("fe80::1", "", 2),
+        ("C", "", 2),
+    ],
 )
 def test_a_vip_names_its_instance_and_separate_ones_need_a_name(name, members, verdict) -> None:
     instances = {
