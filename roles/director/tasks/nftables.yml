@@ -34,7 +34,10 @@
 
     - name: Note whether nft is still missing
       ansible.builtin.set_fact:
-        lvs_lacks_nft: "{{ not lvs_director_new_nft.stat.exists and not (ansible_check_mode and lvs_director_nftables.changed) }}"
+        lvs_lacks_nft: "{{ not lvs_director_new_nft.stat.exists and not (ansible_check_mode and lvs_director_would_get_nft | bool) }}"
+      vars:
+        # A new host may have no package lists yet, and check mode fetches none.
+        lvs_director_would_get_nft: "{{ lvs_director_nftables.changed or not lvs_health_first.report.director.engine | default('unknown') }}"
 
     - name: Spare the next plays the wait for the package manager
       ansible.builtin.file:
