@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 from functools import partial
 
+import host_footprint
 import pytest
 from existing_pair import VIP, holders
 from netns import wait
@@ -60,6 +61,12 @@ def test_a_misspelt_unit_is_refused_in_check_mode(user):
     assert "error[no-such-unit]: this host has no unit haprxy.service" in " ".join(output.split())
 
 
+@pytest.fixture(scope="module")
+def inventory(user):
+    return host_footprint.take_inventory(user.cluster, "d1")
+
+
+@pytest.mark.usefixtures("inventory")
 def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     output = user.type(typed(PAGE, "-i inventory.yml lvs.cluster.site")[0])
     assert "the cluster serves" in output
@@ -73,6 +80,12 @@ def test_the_play_gives_no_warning_and_loads_no_ip_vs(user):
     journal = user.cluster.ssh("d1", "journalctl -u haproxy; dmesg | tail -n 20").stdout
     assert (tracked["state"], tracked["last"].partition(";")[0]) == ("up", "haproxy.service: active"), journal
     assert status["problems"] == []
+
+
+def test_the_manual_lists_all_that_the_play_adds_and_sends(user, inventory):
+    excess = [host_footprint.list_excess(user.cluster, host, VIP) for host in ("d2", "d1")]
+    assert host_footprint.list_differences(inventory, host_footprint.take_inventory(user.cluster, "d1"), ()) == []
+    assert excess == [[], []]
 
 
 @pytest.mark.parametrize("signal", ["KILL", "STOP"])

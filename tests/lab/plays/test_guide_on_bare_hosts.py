@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import replace
 from typing import NamedTuple
 
+import host_footprint
 import pages
 import pytest
 from cluster import Cluster
@@ -232,6 +233,18 @@ def reader(tmp_path_factory):
         yield Reader(cluster, tmp_path_factory.mktemp("user"))
     finally:
         cluster.down()
+
+
+def test_the_manual_lists_all_that_the_quick_start_adds_and_sends(reader):
+    reader.run("r2", f"tar xPf {SHELF}/nftables.tar")
+    rows = {"d1": ("director", "balancer"), "r2": ("server with DR or TUN",)}
+    before = {host: host_footprint.take_inventory(reader.cluster, host) for host in rows}
+    assert reader.follow(QUICK_START) == {}
+    excess = [host_footprint.list_excess(reader.cluster, host, "192.168.140.140") for host in ("d2", "d1")]
+    for host, labels in rows.items():
+        after = host_footprint.take_inventory(reader.cluster, host)
+        assert host_footprint.list_differences(before[host], after, labels) == [], host
+    assert excess == [[], []]
 
 
 @pytest.mark.parametrize("place", list_guide())
