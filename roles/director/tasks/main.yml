@@ -33,6 +33,7 @@
       when:
         - lvs_director_change is not defined
         - director_engine == 'agent'
+        - director_service_manager != 'container' # such as the sandbox, which must download nothing
 
     - name: Provide the key of the peer link
       ansible.builtin.include_tasks: peer_key.yml
