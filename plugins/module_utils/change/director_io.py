@@ -159,9 +159,15 @@ class Director:
             raise watch.ApplyError(str(error)) from error
 
     def release(self) -> None:
-        """End the hold. The revision counts as confirmed from here on, because the holder already runs it."""
+        """Install the new revision without its hold."""
         try:
             install_io.install(self.change.wanted)
+        except install_io.ERRORS as error:
+            raise watch.ApplyError(str(error)) from error
+
+    def keep(self) -> None:
+        """Save the released revision as confirmed, because the holder runs it."""
+        try:
             self._commit()
         except install_io.ERRORS as error:
             raise watch.ApplyError(str(error)) from error

@@ -26,6 +26,8 @@ OBSERVATION_TIME = 0.5
 """The length of one observation in seconds."""
 GRACE_TIME = 20.0
 """The additional time in seconds after the watch in which intermittent complaints must end."""
+HOLDER_REVERT_TIME = 20.0
+"""The time in seconds in which the holder of a joint change reverts it after it has seen a second holder."""
 MIN_OBSERVATIONS = 4
 """A complaint is not judged by one or two observations because they took long, as they do on a busy host."""
 CANCELLED = "a play has ordered to revert it"
@@ -58,7 +60,10 @@ class World(Protocol):
         """Whether a play has ordered to revert the change."""
 
     def release(self) -> None:
-        """End a hold, and save the change as confirmed. Raises ApplyError."""
+        """Install the change without its hold. Raises ApplyError."""
+
+    def keep(self) -> None:
+        """Save a released change as confirmed. Raises ApplyError."""
 
     def announce(self) -> None:
         """Make sure that the clients know who holds the addresses that this director has or had."""
@@ -102,18 +107,23 @@ def guard(world: World, before: View, expected: ExpectedState, times: Times) -> 
 def guard_held(world: World, before: View, expected: ExpectedState, held: tuple[str, ...], times: Times) -> str:
     """Like `guard`, for a director that is held while the holder of the addresses gets a joint change.
 
-    The confirmation releases it. Without one it follows the holder: it returns to the old revision, and takes the new
-    one after all if the old one makes it a second holder. CONFIRMED has reasons if the release made things worse;
-    the director then keeps the revision, because only a play can revert the holder too.
+    The confirmation releases it. Without one it returns to the old revision, unless it has to follow the holder.
+    CONFIRMED has reasons if the release made things worse; the director then keeps the revision, because only a play
+    can revert the holder too.
     """
     reasons, was_good = _try(world, before, replace(expected, held=held), times)
     election = replace(times, watch=3 * expected.advert_int + 2.0)
-    if reasons:
-        errors = _revert(world, reasons)
-        if errors or not was_good or not _is_second_holder(world, before, expected, election.watch + 2.0):
-            return _end(world, BACK, (*reasons, *errors))
     try:
+        if reasons:
+            errors = _revert(world, reasons)
+            may_follow = was_good and not errors
+            if not may_follow or not _is_second_holder(world, before, expected, election.watch + 2.0):
+                return _end(world, BACK, (*reasons, *errors))
         world.release()
+        # The holder has seen two holders as well, and reverts if its own change is not confirmed yet.
+        if reasons and _is_second_holder(world, before, expected, election.watch + HOLDER_REVERT_TIME):
+            return _end(world, BACK, (*reasons, *_revert(world, reasons)))
+        world.keep()
         # Adverts are not compared: this director may have seen those of the old routers only.
         _watch(world, before, replace(expected, routers=()), election, confirms=False)
     except (ApplyError, Regression) as error:

@@ -42,6 +42,7 @@ class Fake:
     wrong: tuple[str, ...] = ()
     cancels: float = NEVER
     released: float = -1.0
+    is_kept: bool = False
     announced: float = -1.0
     time: float = 0.0
     delay: float = 0.0
@@ -71,6 +72,9 @@ class Fake:
 
     def release(self) -> None:
         self.released = self.time
+
+    def keep(self) -> None:
+        self.is_kept = True
 
     def announce(self) -> None:
         self.announced = self.time
@@ -156,13 +160,15 @@ WITH_ADDRESS = replace(WANTED, addresses=("192.0.2.80",))
         # The controller is gone. The holder has the old adverts, or the new ones.
         (Fake({0: HELD, 15.5: SERVED}, confirms=NEVER), BACK, 15, -1, "was not confirmed"),
         (Fake({0: HELD, 19: RIVALS, 20: SERVED}, confirms=NEVER), CONFIRMED, 15, 19.5, ""),
+        # The play is slow. The holder gets the new adverts just then, sees two holders too, and reverts.
+        (Fake({0: HELD, 19: RIVALS, 20: SERVED, 31: RIVALS}, confirms=NEVER), BACK, 31.5, 19.5, "was not confirmed"),
         (Fake({0: HELD, 10.5: NOBODY}, confirms=NEVER), BACK, 14.5, -1, "nobody holds"),
         (Fake({0: HELD, 14: RIVALS}, confirms=12), CONFIRMED, -1, 12, "has two holders"),
     ],
 )
 def test_a_held_director_follows_the_holder(world: Fake, state: str, back: float, released: float, reason: str) -> None:
     assert guard_held(world, SERVED, WITH_ADDRESS, ("V",), TIMES) == state
-    assert (world.back, world.released) == (back, released)
+    assert (world.back, world.released, world.is_kept) == (back, released, state == CONFIRMED)
     assert [reason in text for text in world.states[-1][1] if "run the play again" not in text] == (
         [True] if reason else []
     )
