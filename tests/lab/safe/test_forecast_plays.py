@@ -72,6 +72,7 @@ def test_a_move_breaks_what_was_forecast_and_only_once_that_is_accepted(site, tm
         print(output[output.index("Forecast") :][:600], output[-2500:])
         becomes(floating, 0)
         assert balanced() == DOWNLOADS
+    output = " ".join(output.split())  # Ansible folds long lines
     assert reset in output
     assert f"VIP {VIP} will move from d1 to d2; through the director, its" in output
     assert "has moved from d1 to d2, as forecast" in output
