@@ -515,6 +515,7 @@ tiers:
   tests/lab/floating/test_page_floating_address.py: {test_molecule_*: soak}
   tests/lab/floating/test_page_one_host.py: {"*": soak, "test_a_recipe_*[postfix]": all}
   tests/lab/floating/test_page_postgresql.py: soak
+  tests/lab/floating/test_page_routers.py: soak
   tests/lab/floating/test_recipe_soak.py: soak
   tests/lab/floating/test_recipe_times.py: soak
   tests/lab/floating/test_soak_on_hosts.py: soak

@@ -7,6 +7,7 @@ from __future__ import annotations
 from ansible_collections.lvs.cluster.plugins.module_utils.network import (
     BFD_MULTIHOP_PORT,
     BFD_PORT,
+    CONNTRACKD_PORT,
     PEER_PORT,
     RETAINED_LABEL,
     SYNC_GROUP,
@@ -22,6 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import (
 __all__ = [
     "BFD_MULTIHOP_PORT",
     "BFD_PORT",
+    "CONNTRACKD_PORT",
     "PEER_PORT",
     "RETAINED_LABEL",
     "SYNC_GROUP",

@@ -72,14 +72,14 @@
       register: lvs_health_preflight
       run_once: true
 
-# It has hosts only if a director lacks nft. As in the first play, only the tasks have tags, because cluster_check reads the play's.
-- name: Provide nft where it is missing
-  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'nftables') }}"
+# It has hosts only if a director lacks one. As in the first play, only the tasks have tags, because cluster_check reads the play's.
+- name: Provide nft and conntrackd where they are missing
+  hosts: "{{ hostvars | default(none) | lvs.cluster.change_hosts(groups, 'programs') }}"
   gather_facts: false
   strategy: ansible.builtin.linear
   vars_files: [../vars/health.yml]
   tasks:
-    - name: Provide nft
+    - name: Provide the programs
       tags: always
       block:
         - name: Install nftables, unless that has just failed
@@ -99,6 +99,23 @@
                 lvs_health_first: >-
                   {{ lvs_health_first | combine({'inspection': {}})
                   | combine({'report': {'director': {'nft': 'unavailable' if lvs_lacks_nft | bool else 'present'}}}, recursive=true) }}
+
+        - name: Install conntrackd for conntrack_sync
+          when:
+            - inventory_hostname in lvs_health_preflight.lacks_conntrackd
+            - director_state | default('present') != 'absent'
+            - "'directors' in lvs_checked.tags"
+          block:
+            - name: Run the role's tasks for conntrackd
+              ansible.builtin.import_role:
+                name: lvs.cluster.director
+                tasks_from: conntrackd
+
+            - name: Note conntrackd in the director's report
+              ansible.builtin.set_fact:
+                lvs_health_first: >-
+                  {{ lvs_health_first
+                  | combine({'report': {'director': {'conntrackd': 'unavailable' if lvs_lacks_conntrackd | bool else 'present'}}}, recursive=true) }}
 
         - name: Choose the timers again
           ansible.builtin.import_tasks: ../tasks/without_nft.yml

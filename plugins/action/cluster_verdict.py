@@ -191,6 +191,9 @@ def _run_preflight(
         "holders": holders,
         "pending": [host for survey in surveys for host in preflight.list_pending(survey)],
         "refused": {name: _render(problems[name]) for name in refused},
+        "lacks_conntrackd": [
+            host for one in surveys if one.name not in refused for host in preflight.list_lacking_conntrackd(one)
+        ],
         "lacks_nft": [
             host for one in surveys if one.name not in refused for host in preflight.list_lacking_nft(one, engines)
         ],

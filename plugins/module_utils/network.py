@@ -17,6 +17,8 @@ SYNC_GROUP, SYNC_PORT = "224.0.0.81", 8848
 """The defaults of the kernel's IPVS sync daemon."""
 PEER_PORT = 9651
 """The default TCP port of the link between directors."""
+CONNTRACKD_PORT, CONNTRACKD_MODULE = 3780, "nf_conntrack_netlink"
+"""For conntrack_sync: the UDP port of conntrackd, and the kernel module that it talks to."""
 RETAINED_LABEL = "lo:finishing"
 """The label of a former VIP that a host keeps only for its open connections. The host does not have such an address."""
 

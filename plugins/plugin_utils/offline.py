@@ -6,21 +6,26 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import bird_io, output
 from ansible_collections.lvs.cluster.plugins.module_utils.host import director
 from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import Kind
+from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.scripts import with_content
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import bird_config, check, derive, director_needs
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.networks import list_own_addresses
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import export, keys
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Description
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
     from ansible_collections.lvs.cluster.plugins.plugin_utils.scope import ScopedAction
@@ -84,10 +89,20 @@ def list_files(action: ScopedAction, known: Inventory, outcome: check.Outcome) -
         bird = bird_config.of_host(document, host, known)
         if bird:
             own[bird_io.PATHS[0]] = bird_io.hidden(bird)
+        own.update(_list_conntrackd_files(document, known, host))
         for script in with_content(action, variables.get("director_scripts"), variables):
             own[str(script["dest"])] = str(script["content"])
         files.update({host + posixpath.normpath(f"/{path}"): text for path, text in own.items()})
     return files
+
+
+def _list_conntrackd_files(document: model.Document, known: Inventory, host: str) -> Iterator[tuple[str, str]]:
+    """Yield the file for conntrack_sync. The agent finds the interface itself, so it is `auto` if no fact has it."""
+    settings = effective.global_defs(document)
+    for peer in settings.peers if settings.conntrack_sync else ():
+        address = known.address(host, family_of(peer.address)) or keys.AUTO
+        interfaces = (name for name, own in list_own_addresses(known.read_facts(host)) if str(own.ip) == address)
+        yield bridge.write_conntrackd_file(next(interfaces, keys.AUTO), address, peer.address)
 
 
 def write_files(dest: str, files: Mapping[str, str], *, is_dry: bool) -> bool:

@@ -145,7 +145,7 @@ def _release_vrrp(document: model.Document, path: str) -> None:
 
 
 def _delete_peers_rules(document: model.Document) -> None:
-    """Delete the rules of active_active and of the sync daemon, and the filters of a takeover or a partition."""
+    """Delete the rules of active_active, the sync daemon and conntrackd, and the filters of a switch."""
     from ..peers.takeover_filter_io import Rules  # noqa: PLC0415 - see main
     from ..peers_process import sync_unicast  # noqa: PLC0415 - see main
     from ..plan import peers as plan_peers  # noqa: PLC0415 - see main
@@ -158,6 +158,11 @@ def _delete_peers_rules(document: model.Document) -> None:
         Rules().remove_leftovers()
     if path := plan_peers.plan_sync_path(document):
         sync_unicast.remove_leftovers(path)
+    if document.global_defs and document.global_defs.conntrack_sync:
+        from ..conntrackd.settings import NO_RULES  # noqa: PLC0415 - see main
+        from ..system import nftables_io  # noqa: PLC0415 - see main
+
+        nftables_io.remove(NO_RULES)
 
 
 def _delete_tables(document: model.Document) -> None:

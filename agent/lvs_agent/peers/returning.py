@@ -38,6 +38,9 @@ class PeerState:
     """Its virtual routers have not begun, so it is still open whether it returns or serves."""
     stopped: bool = False
     """This is its last report before a planned stop, so its silence is no partition."""
+    conntrack_request: int = 0
+    conntrack_served: int = 0
+    """As in conntrackd/copying.py."""
 
 
 @dataclass(frozen=True)

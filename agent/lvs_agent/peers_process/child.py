@@ -39,7 +39,7 @@ def run(channel: Channel, document: model.Document, resume: Mapping[str, str], l
     """Run the peers process until Stop, SIGTERM, or the parent's end. line: leads to the VRRP process."""
     loop = Loop()
     first = plan_peers.plan(document)
-    directors = Directors(loop, channel.send, line, Host.open(loop), first)
+    directors = Directors(loop, channel.send, line, Host.open(loop, os.path.dirname(channel.handover_path)), first)
     directors.comparison.resume(resume)
     stored = StoredServers(loop, lambda quiet: directors.configure(replace(directors.cluster.plan, quiet=quiet)))
     # No child has the name of this memory, so it outlasts a stop.

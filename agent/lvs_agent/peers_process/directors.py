@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..peers.stream_io import Stream
     from ..plan.peers import Plan
+    from .conntrack_sync import ConntrackSync
 
 log = logging.getLogger("peers")
 
@@ -67,11 +68,14 @@ class Host:
     worker: Worker
     """Sets and removes those rules."""
     unicast: SyncUnicast
+    folder: str = ""
+    """For conntrackd's files."""
 
     @classmethod
-    def open(cls, loop: Loop) -> Host:
+    def open(cls, loop: Loop, folder: str) -> Host:
         """Those of this host."""
-        return cls(Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop), Rules, Worker(loop), SyncUnicast(loop))
+        parts = (Streams(loop), Exchange(loop), Nodes(loop), Kernel(loop))
+        return cls(*parts, Rules, Worker(loop), SyncUnicast(loop), folder)
 
 
 class Directors:
@@ -108,6 +112,7 @@ class Directors:
         self.ledgers = Ledgers(loop, send)
         self.drain_polls = DrainPolls(loop, host.streams, send)
         self.standby = PlannedStandby(loop, host.streams, self._find_answering, send)
+        self.conntrack: ConntrackSync | None = None
         self.reach = reach.Reach()
         self.about = wire.About()
         self.both_master: dict[str, Mapping[str, float]] = {}
@@ -126,7 +131,7 @@ class Directors:
         self._latest: dict[str, wire.Report] = {}
         self._started_at, self._sampled_at = loop.now(), -math.inf
         self.handover.find_held_back = self.sharing.find_better_served
-        self.handover.list_other_blockers = self.ledgers.list_blockers
+        self.handover.list_other_blockers = self._list_blockers
         self.handover.is_comparing = self.comparison.check_return
         host.exchange.on_answered, host.exchange.find_stream = self._on_answered, host.streams.find_stream
         host.streams.on_connected, host.streams.on_message = self._on_connected, self._on_message
@@ -149,6 +154,7 @@ class Directors:
         cluster.peers = {address: cluster.peers.get(address, Peer()) for address, _port in plan.peers}
         self.host.exchange.namespace = plan.namespace
         self.host.unicast.configure(plan.sync_path)
+        self._configure_conntrack()
         streams.configure(plan)
         self.host.nodes.configure(plan.nodes)
         self.comparison.configure(plan.compared, len(cluster.peers))
@@ -156,10 +162,32 @@ class Directors:
         self.sharing.configure(plan.shared, tuple(cluster.peers), plan.quiet.addresses, has_key=bool(plan.key))
         self._turn(self.loop.now())
 
+    def _configure_conntrack(self) -> None:
+        """Start or end conntrackd, as the plan says."""
+        if self.conntrack is not None and self.conntrack.partner != self.cluster.plan.conntrack_partner:
+            self.conntrack.close()
+            self.conntrack = None
+        if self.conntrack is None and self.cluster.plan.conntrack_partner:
+            from .conntrack_sync import ConntrackSync  # noqa: PLC0415 - few clusters need it
+
+            self.conntrack = ConntrackSync(self.loop, self.cluster, self.host.folder, self._send_reports)
+
+    def _list_blockers(self) -> tuple[str, ...]:
+        awaits_copy = self.conntrack is not None and self.conntrack.awaits_copy()
+        return (*self.ledgers.list_blockers(), *(["the master's tracked connections"] if awaits_copy else []))
+
+    def _after_copy(self, call: Callable[[], None]) -> None:
+        """Let a planned move to this director go on, with conntrack_sync once the newest entries are here."""
+        if self.conntrack is None:
+            call()
+        else:
+            self.conntrack.when_copied(call)
+
     def can_hand_over(self) -> bool:
         """Whether this director has clients whose connections another one could fetch."""
         has_clients = bool(self._find_masters()) or self.sharing.serving or self.sharing.is_in_fallback
-        return self.cluster.plan.syncs and has_clients and bool(self._find_answering())
+        syncs = self.cluster.plan.syncs or self.conntrack is not None
+        return syncs and has_clients and bool(self._find_answering())
 
     def is_needed_for_adverts(self) -> bool:
         """Whether a backup hears this master only over the link."""
@@ -173,6 +201,8 @@ class Directors:
     def close(self) -> None:
         """Close all connections, and remove all that was set."""
         self.sharing.close()
+        if self.conntrack is not None:
+            self.conntrack.close()
         self.host.streams.close()
         self.handover.close()
         self.host.nodes.close()
@@ -202,8 +232,8 @@ class Directors:
 
     def prepare_takeover(self, message: messages.PrepareTakeover) -> None:
         """A backup is about to take over at an operator's request."""
-        answer = messages.StandbyPrepared(message.number)
-        self.handover.fetch(self.cluster.find_serving(self.loop.now()), lambda: self._send(answer))
+        answer, masters = messages.StandbyPrepared(message.number), self.cluster.find_serving(self.loop.now())
+        self._after_copy(lambda: self.handover.fetch(masters, lambda: self._send(answer)))
 
     def on_taking_over(self) -> None:
         """A virtual router is about to become MASTER, or has just done so: get the newest connections. The former
@@ -346,6 +376,8 @@ class Directors:
 
     def _check_return(self) -> None:
         now, handover = self.loop.now(), self.handover
+        if self.conntrack is not None:
+            self.conntrack.update()
         if handover.gate.is_closed:
             self._compare_reach(now)
             handover.check_return(pings=now < self.host.nodes.since or self.reach.since is not None)
@@ -445,7 +477,14 @@ class Directors:
 
     def _send_report(self, streams: Mapping[str, Stream]) -> None:
         self._sequence += 1
-        self.cluster.here = here = replace(self.cluster.here, master=self._is_serving(), starting=self._is_starting())
+        request, served = (0, 0) if self.conntrack is None else self.conntrack.tell()
+        self.cluster.here = here = replace(
+            self.cluster.here,
+            master=self._is_serving(),
+            starting=self._is_starting(),
+            conntrack_request=request,
+            conntrack_served=served,
+        )
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
         report = wire.Report(
             here,
@@ -523,7 +562,7 @@ class Directors:
             self.host.exchange.give_sample(stream)
         elif isinstance(message, wire.AskFetch):
             answer = wire.encode(wire.Fetched(message.number))
-            self.handover.fetch_from_stopping(name, lambda: stream.send(answer))
+            self._after_copy(lambda: self.handover.fetch_from_stopping(name, lambda: stream.send(answer)))
 
     def _on_answered(self, name: str, complete: bool) -> None:
         self.handover.on_answered(name, complete=complete)

@@ -47,6 +47,8 @@ def list_problems(directors: Directors) -> Iterator[Finding]:
     """Those that do not follow from the status."""
     yield from directors.comparison.list_problems()
     yield from _list_one_way_links(directors)
+    if directors.conntrack is not None:
+        yield from directors.conntrack.list_problems()
     if directors.missing.is_failing:
         text = (
             f"a failover would break {directors.missing.share:.0%} of the connections: the sync daemon has not brought"

@@ -260,6 +260,8 @@ _STATE = {
     "revision": _TEXT,
     "starting": bool,
     "stopped": bool,
+    "conntrack_request": _COUNT,
+    "conntrack_served": _COUNT,
 }
 _WEIGHTS = vol.All(vol.Schema({_TEXT: _integer(1, MOST_WEIGHT)}), vol.Length(max=MAX_DIRECTORS))
 _SHARE = {

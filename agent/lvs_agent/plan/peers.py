@@ -72,6 +72,8 @@ class Plan:
     """As HttpSettings.find_page."""
     sync_path: SyncPath | None = None
     """None if the sync daemon's packets stay multicast."""
+    conntrack_partner: str = ""
+    """With conntrack_sync, the address of the other director."""
 
 
 def is_configured(document: model.Document) -> bool:
@@ -126,6 +128,7 @@ def plan(document: model.Document) -> Plan:
         relayed=_plan_relayed(document, has_nat=bool(quiet.servers)),
         page=http_settings(document).find_page(),
         sync_path=plan_sync_path(document) if key else None,
+        conntrack_partner=peers[0][0] if glob.conntrack_sync and peers and key else "",
     )
 
 

@@ -55,6 +55,8 @@ class Process:
     no_swap: bool = False
     name: str | None = None
     mailing: VrrpMail | None = None
+    has_copied_flows: bool = False
+    """With conntrack_sync, the kernel's flows are the master's, and a move outdates none."""
 
 
 def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
@@ -82,6 +84,7 @@ def plan(glob: model.GlobalDefs, mailing: VrrpMail | None = None) -> Process:
         peers=tuple(str(ip_address(one.address)) for one in glob.peers if glob.peer_key),
         name=glob.vrrp_process_name or _choose_name(glob, "vrrp"),
         mailing=mailing,
+        has_copied_flows=bool(glob.conntrack_sync),
     )
 
 

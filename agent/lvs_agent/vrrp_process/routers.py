@@ -713,7 +713,8 @@ class Routers:
             elif after[each].state is State.MASTER:
                 self.primary_role.on_master(each)
                 self.last_resort.on_master(each)
-            if State.MASTER in (before[each].state, after[each].state) and not isinstance(event, Resume):
+            has_vips_moved = State.MASTER in (before[each].state, after[each].state) and not isinstance(event, Resume)
+            if has_vips_moved and not self.plan.process.has_copied_flows:
                 router, is_master = self.routers[each], after[each].state is State.MASTER
                 forget = functools.partial(self.stale_flows.on_moved, router.virtual, is_master=is_master)
                 self.units.after_addresses(router, forget)

@@ -31,12 +31,14 @@ PREREQUISITES = (
     "no-such-unit",
     "unit-unwatched",
     "nft-missing",
+    "conntrackd-missing",
+    "no-conntrack-events",
     "mark-in-use",
 )
 """The codes of the faults that no play repairs and that keep the engine from working."""
 FORWARDING = {4: "net/ipv4/ip_forward", 6: "net/ipv6/conf/all/forwarding"}
 CONNTRACK, CONNTRACK_COUNT = "net/ipv4/vs/conntrack", "net/netfilter/nf_conntrack_count"
-CONNTRACK_MAX = "net/netfilter/nf_conntrack_max"
+CONNTRACK_MAX, CONNTRACK_EVENTS = "net/netfilter/nf_conntrack_max", "net/netfilter/nf_conntrack_events"
 ACCEPT_LOCAL, LINK_FORWARDING = "net/ipv4/conf/{}/accept_local", "net/ipv4/conf/{}/forwarding"
 EXPIRE_QUIESCENT = "net/ipv4/vs/expire_quiescent_template"
 MAX_CHAIN_LENGTH = 16
@@ -60,6 +62,7 @@ class Facts(NamedTuple):
     missing_units: tuple[str, ...] = ()
     table_size: connection_table.Facts = connection_table.Facts()
     has_nft: bool = True
+    has_conntrackd: bool = True
     uplinks: tuple[str, ...] = ()
     not_forwarded: Mapping[str, str] = {}
     """The sysctl that is 0, for each NAT server whose responses it stops."""
@@ -111,7 +114,7 @@ def list_inherited(expected: Requirements, facts: Facts, words: Collection[str])
     unwatched = tuple(unit for unit in facts.unwatched_units if unit in words or unit.removesuffix(".service") in words)
     # Without its kernel modules or nft, no play can apply a file.
     known = facts._replace(missing_units=units, unwatched_units=unwatched, missing_modules=[], has_nft=True)
-    return [finding.cause for finding in _check_prerequisites(named, known)]
+    return [finding.cause for finding in _check_prerequisites({**named, "conntrack_sync": False}, known)]
 
 
 def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Finding]:
@@ -142,6 +145,8 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
         yield Finding(ERROR, "module-missing", f"the kernel module {module} cannot be loaded", remedy)
     if not facts.has_nft and any(service["snat"] or service["ports"] for service in expected["services"]):
         yield make_finding("nft-missing", "", "snat and ports need the program nft")
+    if expected["conntrack_sync"]:
+        yield from _check_conntrack_sync(facts)
     for unit in facts.missing_units:
         remedy = (
             "use a name that `systemctl list-unit-files` shows there, or install the service; if it comes later, run"
@@ -150,6 +155,16 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
         yield Finding(ERROR, "no-such-unit", f"this host has no unit {unit} ({expected['units'][unit]})", remedy)
     for unit in facts.unwatched_units:
         yield make_finding("unit-unwatched", unit, f"systemd cannot tell whether the daemon of {unit} runs")
+
+
+def _check_conntrack_sync(facts: Facts) -> Iterator[Finding]:
+    if not facts.has_nft:
+        yield make_finding("nft-missing", "", "conntrack_sync needs the program nft")
+    if not facts.has_conntrackd:
+        yield make_finding("conntrackd-missing", "", "conntrack_sync needs conntrackd, which is not installed")
+    tracks_connections = bool(facts.sysctls[CONNTRACK_MAX])  # the sysctls come with the module
+    if tracks_connections and facts.sysctls[CONNTRACK_EVENTS] in ("", "0"):
+        yield make_finding("no-conntrack-events", "", "this kernel does not tell conntrackd of new connections")
 
 
 def _check_host(expected: Requirements, facts: Facts) -> Iterator[Finding]:

@@ -138,6 +138,7 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "inherited": director_checks.list_inherited(expected, facts, present_words),
         "unsafe_scripts": list(scripts_io.check_root_scripts(expected, present_words)),
         "nft": "present" if facts.has_nft else "unavailable" if _has_install_failed() else "missing",
+        "conntrackd": "present" if facts.has_conntrackd else "missing",
         "new_servers": new_servers,
         "findings": findings,
     }

@@ -15,6 +15,7 @@ from ..conf.model import effective, track_check
 from ..conf.model.services import list_services
 from ..conf.rules.global_defs import scripts
 from ..conf.rules.scripts import owner
+from ..network import CONNTRACKD_MODULE
 from ..service_key import ServiceKey
 from . import client_checks
 from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
@@ -64,6 +65,7 @@ def derive(document: model.Document) -> Requirements:
         "namespace": document.net_namespace or document.net_namespace_ipvs or "",
         "is_linked": bool(settings.peers),
         "syncs": effective.sync_daemon(document) is not None,
+        "conntrack_sync": bool(settings.conntrack_sync),
     }
 
 
@@ -313,7 +315,8 @@ def _list_sources(document: model.Document) -> dict[str, str]:
 def _list_modules(document: model.Document) -> list[str]:
     schedulers = {f"ip_vs_{server.lvs_sched or 'wlc'}" for server in document.virtual_servers}
     engines = {f"ip_vs_pe_{one.persistence_engine}" for one in document.virtual_servers if one.persistence_engine}
-    return ["ip_vs", *sorted(schedulers | engines)] if schedulers else []
+    of_services = ["ip_vs", *sorted(schedulers | engines)] if schedulers else []
+    return [*of_services, CONNTRACKD_MODULE] if effective.global_defs(document).conntrack_sync else of_services
 
 
 def _normalise(address: str) -> str:

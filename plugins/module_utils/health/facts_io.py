@@ -35,7 +35,7 @@ _TIMEX_SIZE = 512  # more than struct timex has; all zeros ask without setting a
 def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Facts:
     """The facts of this host. Only root can read its firewall."""
     names = [*checks.FORWARDING.values(), checks.CONNTRACK, checks.CONNTRACK_COUNT, checks.CONNTRACK_MAX]
-    names.append(checks.EXPIRE_QUIESCENT)
+    names += [checks.EXPIRE_QUIESCENT, checks.CONNTRACK_EVENTS]
     for pattern in (RP_FILTER, checks.ACCEPT_LOCAL, checks.LINK_FORWARDING):
         names += [pattern.format(link) for link in ("all", *links)]
     firewall = host_io.read_firewall()
@@ -58,6 +58,7 @@ def collect_facts(expected: Requirements, links: dict[str, Link]) -> checks.Fact
         unwatched_units=tuple(name for name in expected["lone_units"] if ask_systemctl(is_unwatchable(name))),
         table_size=connection_table_io.read_facts(),
         has_nft=host_io.find_program("nft") is not None,
+        has_conntrackd=not expected["conntrack_sync"] or host_io.find_program("conntrackd") is not None,
         uplinks=_list_uplinks() if firewall and nat_servers else (),
         not_forwarded=dict(forwarding_io.list_blocked(nat_servers)),
     )

@@ -197,6 +197,7 @@ class Requirements(TypedDict):
     namespace: str
     is_linked: bool
     syncs: bool
+    conntrack_sync: bool
 
 
 class _OfShortForm(TypedDict, total=False):
@@ -293,6 +294,8 @@ class _OptionalReport(TypedDict, total=False):
     """What the preflight says about `root_scripts`."""
     nft: Literal["present", "missing", "unavailable"]
     """unavailable: it is missing, and a play has lately failed to install it."""
+    conntrackd: Literal["present", "missing", "unavailable"]
+    """The same. It counts as present without conntrack_sync."""
     kept: dict[str, list[str]]
     """By service, the addresses of the servers that fail their checks and are kept in service."""
     new_servers: list[str]

@@ -17,7 +17,7 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ..network import SYNC_PORT
+from ..network import CONNTRACKD_PORT, SYNC_PORT
 from ..paths import SETTINGS_FOLDER
 from .openings import Opening
 from .settings import UNITS, Desired, Kind, Setting
@@ -27,7 +27,7 @@ RULES = f"{FOLDER}/director.nft"
 UNIT = "lvs-firewall.service"
 TABLE = "inet lvs_director"
 LINK_LOCAL = "fe80::/10"
-PROTOCOLS = {"sync": "udp", "link": "tcp"}
+PROTOCOLS = {"sync": "udp", "link": "tcp", "conntrackd": "udp"}
 """The protocols of those kinds of traffic that use a port."""
 _HEAD = "# Written by the Ansible collection lvs.cluster; changes here are lost.\n"
 _UNIT = f"""\
@@ -55,8 +55,10 @@ WantedBy=multi-user.target nftables.service
 
 
 class Passage(NamedTuple):
-    """Packets of one kind (vrrp, ah, sync, link) on one interface, and the addresses that may send them.
-    port: for sync and link."""
+    """Packets of one kind on one interface, and the addresses that may send them.
+
+    kind: vrrp, ah, or one of PROTOCOLS, which have a port.
+    """
 
     kind: str
     interface: str
@@ -96,6 +98,8 @@ def passages(
             sources = _in_networks(link.get("peers") or (), own, family)
             if sources:
                 result.append(Passage("link", interface, family, tuple(sorted(sources)), int(link["port"])))
+            if sources and link.get("conntrackd"):
+                result.append(Passage("conntrackd", interface, family, tuple(sorted(sources)), CONNTRACKD_PORT))
     sync = needs.get("sync")
     if sync:
         interface = str(sync["interface"])
@@ -168,6 +172,7 @@ def _drop(passage: Passage) -> str:
         "ah": "meta l4proto ah ip daddr 224.0.0.18",
         "sync": f"udp dport {passage.port}",
         "link": f"tcp dport {passage.port}",
+        "conntrackd": f"udp dport {passage.port}",
     }[passage.kind]
     nfproto = {4: "ipv4", 6: "ipv6"}[passage.family]
     return (

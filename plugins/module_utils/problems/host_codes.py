@@ -45,6 +45,20 @@ CODES = (
         "install the modules of the running kernel, or choose another `lvs_sched`; `modprobe` shows the error",
     ),
     Code(
+        "conntrackd-missing",
+        ERROR,
+        Source.HOST | Source.PREFLIGHT,
+        "A director with `conntrack_sync` lacks conntrackd, and the play could not install it.",
+        "install the package conntrackd, or conntrack-tools on Enterprise Linux",
+    ),
+    Code(
+        "no-conntrack-events",
+        ERROR,
+        Source.HOST | Source.PREFLIGHT,
+        "With `conntrack_sync`, the kernel does not report changes of connections, so conntrackd would miss new ones.",
+        "set net.netfilter.nf_conntrack_events to 1; if there is no such sysctl, use your distribution's kernel",
+    ),
+    Code(
         "nft-missing",
         ERROR,
         Source.HOST | Source.PREFLIGHT,

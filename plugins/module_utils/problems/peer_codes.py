@@ -65,6 +65,20 @@ CODES = (
         "install nftables, or set advert_int to 1",
     ),
     Code(
+        "conntrackd-down",
+        WARNING,
+        Source.AGENT,
+        "With `conntrack_sync`, conntrackd does not run or respond, so a failover would break forwarded connections.",
+        "remove the cause that the problem names; the agent starts conntrackd again every 5 seconds",
+    ),
+    Code(
+        "conntrackd-behind",
+        WARNING,
+        Source.AGENT,
+        "With `conntrack_sync`, the backup does not get all connections, so a failover would break some.",
+        "look at the partner's status, and let UDP port 3780 pass between the directors, on a network that they share",
+    ),
+    Code(
         "ping-nodes-lost",
         WARNING,
         Source.AGENT,

@@ -15,6 +15,8 @@ import pathlib
 import sys
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONTROL_SOCKET
+
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
@@ -89,7 +91,16 @@ __all__ = [
     "tracking",
     "unsupported",
     "vrrp_limits",
+    "write_conntrackd_file",
 ]
+
+
+def write_conntrackd_file(interface: str, address: str, partner: str) -> tuple[str, str]:
+    """Return the path and the text of the file that a director's agent writes for conntrack_sync."""
+    from lvs_agent.conntrackd import settings  # noqa: PLC0415 - few clusters need it
+
+    folder = pathlib.PurePosixPath(CONTROL_SOCKET).parent
+    return f"{folder}/{settings.FILE}", settings.write_file(settings.Path(interface, address, partner), str(folder))
 
 
 def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:

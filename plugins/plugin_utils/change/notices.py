@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.health.records import MASQUERADE, format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.health.records import MASQUERADE, Finding, format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count, printable
@@ -43,6 +43,7 @@ class Notice(NamedTuple):
 
 
 _GO_ON, _BREAK = Notice("will go on"), Notice("will break", breaks=True)
+_CONNTRACKD_FAULTS = {"conntrackd-down", "conntrackd-behind"}
 _RESET, _CUT = Notice("will be reset", breaks=True), Notice("will be cut", breaks=True)
 
 
@@ -89,7 +90,8 @@ def _is_floating(nodes: Nodes, route: Route) -> bool:
     if _count_local(node, [route.vip]) or not node.file or not router:
         return True
     cares_for_clients = any(router["keywords"][word] for word in ("finish_timeout", "reset_connections", "run"))
-    return not _list_services(node, [route.vip]) and (cares_for_clients or not node.file["services"])
+    is_gateway = bool(node.file["services"]) or node.file["conntrack_sync"]
+    return not _list_services(node, [route.vip]) and (cares_for_clients or not is_gateway)
 
 
 def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
@@ -101,6 +103,9 @@ def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
     if _is_floating(nodes, route):
         fate = _choose_worst([_judge_local(move, route.vip) for move in route.moves])
         parts.append(fate._replace(text=f"{name_connections(_count_local(first, vips), whose)} {fate.text}"))
+    if first.file and first.file["conntrack_sync"] and route.master:
+        fate = _choose_worst([_judge_forwarded(move) for move in route.moves])
+        parts.append(fate._replace(text=f"the forwarded connections {fate.text}"))
     counts: dict[Notice, int] = {}
     for service in _list_services(first, vips) if route.master else ():
         if service["protocol"] != "UDP":
@@ -158,12 +163,24 @@ def _judge_local(move: Move, vip: str) -> Notice:
     return Notice(f"may finish on {move.source}, which resets the rest after {keywords['finish_timeout']:g} s")
 
 
+def _judge_forwarded(move: Move) -> Notice:
+    """Say what becomes of the connections that a router with conntrack_sync tracks."""
+    sides = [node for node in (move.giver, move.taker) if node]
+    if not all(node.file and node.file["conntrack_sync"] for node in sides):
+        return _BREAK
+    codes = {Finding(*row).code for node in sides if node.report for row in node.report["findings"]}
+    is_at_risk = move.source != move.target and not codes.isdisjoint(_CONNTRACKD_FAULTS)
+    return Notice("may break, as conntrackd fails", breaks=True) if is_at_risk else _GO_ON
+
+
 def _judge_balanced(move: Move, service: Service) -> Notice:
     """Say what becomes of the connections that the old master forwards."""
     if move.cause in IN_PLACE:
         return _GO_ON
     if service["snat"] == MASQUERADE and move.source != move.target:
         return _BREAK
+    if service["snat"] and not _judge_forwarded(move).breaks:
+        return _GO_ON
     if service["snat"]:
         return Notice("will break unless idle", breaks=True)
     if service["keywords"]["sloppy_tcp"] or (_are_linked(move) and move.source != move.target):

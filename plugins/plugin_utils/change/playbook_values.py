@@ -31,7 +31,7 @@ HostVariables = Mapping[str, Mapping[str, Any]]
 Groups = Mapping[str, Sequence[str]]
 NOBODY = ["ungrouped", "!ungrouped"]
 """A pattern without hosts. Ansible refuses an empty list."""
-LOCK, EXAMINE, NFTABLES, INSPECT = "lock", "examine", "nftables", "inspect"
+LOCK, EXAMINE, PROGRAMS, INSPECT = "lock", "examine", "programs", "inspect"
 """The plays before those that have stages."""
 
 
@@ -49,8 +49,8 @@ def list_hosts(hostvars: HostVariables | None, groups: Groups, play: str) -> lis
         return run.list_examined_directors() or NOBODY
     if play == EXAMINE:
         return run.list_examined_hosts() or NOBODY
-    if play == NFTABLES:
-        return run.list_examined_hosts() if run.lacks_nft else NOBODY
+    if play == PROGRAMS:
+        return run.list_examined_hosts() if run.lacks_programs else NOBODY
     if play == INSPECT:
         return run.list_inspected_hosts() or NOBODY
     return stages.list_hosts(run.read_change(), stages.Play(play)) or NOBODY

@@ -91,7 +91,7 @@ class Run:
         if self._is_left_out_by_tags():
             self._selected = {}
         self._preflight = self._read_shared("lvs_health_preflight")
-        self.lacks_nft = bool(self._preflight.get("lacks_nft"))
+        self.lacks_programs = bool(self._preflight.get("lacks_nft") or self._preflight.get("lacks_conntrackd"))
         for host in self._directors:
             if self._read(host, "lvs_lacks_nft"):  # a host that has left the play has the first check, not the second
                 self._check = self._read(host, "lvs_checked")

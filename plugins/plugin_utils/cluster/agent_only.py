@@ -41,6 +41,8 @@ def _list_refusals(document: model.Document, replaced: Replacements) -> Iterator
     for check in track_scripts.list_unreplaced(document, replaced.instances):
         harm = "the address would stay on a host whose service is dead"
         yield f"keepalived does not run vrrp_track_check {check.name}, so {harm}", track_scripts.advise(check)
+    if effective.global_defs(document).conntrack_sync:
+        yield "keepalived does not know conntrack_sync, so each move would break the forwarded connections", ""
     for service in document.virtual_servers:
         name = f"virtual_server {lvs.name(service)}"
         if service.backup_real_servers:

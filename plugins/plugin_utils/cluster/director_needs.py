@@ -19,7 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.traps impor
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files import output
 from ansible_collections.lvs.cluster.plugins.module_utils.director_files.file_io import digest
-from ansible_collections.lvs.cluster.plugins.module_utils.network import family_of
+from ansible_collections.lvs.cluster.plugins.module_utils.network import CONNTRACKD_MODULE, family_of
 from ansible_collections.lvs.cluster.plugins.plugin_utils.agent import bridge
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import (
     agent_only,
@@ -129,10 +129,11 @@ def list_udp_marks(host: str, inventory: Inventory) -> set[int]:
 
 
 def needs(document: model.Document, engine: str = "agent", udp_marks: Collection[int] = ()) -> Needs:
-    """Return the kernel modules and sysctls for the virtual servers."""
+    """Return the kernel modules and sysctls for the virtual servers and for conntrack_sync."""
+    modules = {CONNTRACKD_MODULE} if effective.global_defs(document).conntrack_sync else set()
     if not document.virtual_servers:
-        return Needs([], {})
-    modules = {"ip_vs"}
+        return Needs(sorted(modules), {})
+    modules.add("ip_vs")
     sysctls: dict[str, str] = {}
     for virtual_server in document.virtual_servers:
         modules.add(f"ip_vs_{virtual_server.lvs_sched or 'wlc'}")

@@ -113,7 +113,8 @@ def _between_directors(document: model.Document) -> dict[str, object]:
         family = family_of(daemon.group or "")
         needs["sync"] = {"interface": daemon.interface, "port": daemon.port or SYNC_PORT, "family": family}
     if linked:
-        needs["link"] = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
+        link = {"port": linked[0].port or PEER_PORT, "peers": sorted(one.address for one in linked)}
+        needs["link"] = {**link, "conntrackd": True} if effective.global_defs(document).conntrack_sync else link
     return needs
 
 

@@ -72,6 +72,11 @@ def list_lacking_nft(survey: Survey, engines: Mapping[str, str]) -> list[str]:
     ]
 
 
+def list_lacking_conntrackd(survey: Survey) -> list[str]:
+    """Return the directors for which the play has to install conntrackd."""
+    return [host for host, report in survey.directors.items() if report.get("conntrackd") == "missing"]
+
+
 def _needs_nft(report: DirectorReport) -> bool:
     return any(Finding(*row).code == "nft-missing" for row in report["findings"])
 
@@ -90,7 +95,8 @@ def _check_prerequisites(survey: Survey, engines: Mapping[str, str]) -> Iterator
     for host, report in survey.directors.items():
         keeps_agent = report["engine"] == engines.get(host, "agent") == "agent"
         for finding in survey.list_findings(report["findings"]):
-            is_repaired = finding.code == "nft-missing" and report.get("nft") in ("missing", "present")
+            programs = {"nft-missing": report.get("nft"), "conntrackd-missing": report.get("conntrackd")}
+            is_repaired = programs.get(finding.code) in ("missing", "present")  # the play installs it, or has
             if finding.code not in PREREQUISITES or is_repaired:
                 continue
             if keeps_agent and _is_inherited(finding, report):

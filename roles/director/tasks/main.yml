@@ -35,6 +35,20 @@
         - director_engine == 'agent'
         - director_service_manager != 'container' # such as the sandbox, which must download nothing
 
+    - name: Provide conntrackd, unless the preflight has
+      when:
+        - lvs_director_change is not defined
+        - director_service_manager != 'container'
+        - lvs_director_description.conntrack_sync | default(lvs_director_description.global_defs.conntrack_sync | default(false)) | bool
+      block:
+        - name: Install conntrackd
+          ansible.builtin.include_tasks: conntrackd.yml
+
+        - name: Refuse a host without conntrackd
+          ansible.builtin.fail:
+            msg: conntrack_sync needs conntrackd, which could not be installed. Install the package conntrackd, or conntrack-tools.
+          when: lvs_lacks_conntrackd | bool
+
     - name: Provide the key of the peer link
       ansible.builtin.include_tasks: peer_key.yml
       when: lvs_director_needs_key | bool

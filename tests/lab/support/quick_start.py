@@ -143,7 +143,7 @@ class Cluster:
             director.priority = document.vrrp_instances[0].priority
             needs = director_needs.needs(document, self.engine)
             for module in needs.modules:
-                if not Path("/sys/module", module).exists():
+                if os.environ["LAB"] == "uml" and not Path("/sys/module", module).exists():
                     director.run("modprobe", module)
             self.sysctls = {**needs.sysctls, **(sysctls or {})}
             self._set_sysctls(director)

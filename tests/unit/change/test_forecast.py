@@ -26,6 +26,7 @@ from health.clusters import VIP, WEB, router, service
 
 LINK = "global_defs {\npeer 192.0.2.9\npeer_key file:/etc/keepalived/peer.key\n}\n"
 SYNC = "global_defs {\nlvs_sync_daemon eth0 V\n}\n"
+ROUTER = LINK.replace("}", "conntrack_sync\n}")
 R1, R2 = "192.0.2.11:80", "192.0.2.12:80"
 FINISH, RESET = "finish_timeout 300", "reset_connections"
 
@@ -73,6 +74,7 @@ def make_director(old, new, *, is_master):
             "connections": dict.fromkeys(names, 12),
             "server_connections": {name: {R1: 7, R2: 5} for name in names},
             "sockets": {VIP: 3} if is_master and not names else {},
+            "findings": [],
         },
     )
 
@@ -118,6 +120,16 @@ CHANGES = {
         [f"!{FORWARDED} will go on, but for those that the sync daemon has not copied yet"],
     ),
     "with snat": (pair(rest=service("NAT", extra="snat")), swapped(rest=service("NAT", extra="snat")), [f"!{FORWARDED} will break"]),
+    "a router": (
+        pair(head=ROUTER),
+        swapped(head=ROUTER),
+        [f"!{MOVE}; its 3 open connections will break; the forwarded connections will go on"],
+    ),
+    "a router that loses conntrack_sync in this play": (
+        pair(head=ROUTER),
+        swapped(),
+        [f"!{MOVE}; its 3 open connections will break; the forwarded connections will break"],
+    ),
     "a floating IP": (
         pair(FINISH),
         swapped(FINISH),

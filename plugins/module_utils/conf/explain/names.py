@@ -259,6 +259,25 @@ The peer link is authenticated with a key that all directors share. Without a ke
 +     @lvs_agent peer_key file:/etc/keepalived/peer.key
 + }
 
+@ conntrack-sync-unfit
+conntrackd copies the connections from one master to one backup. So conntrack_sync needs two directors with a peer
+link, whose VIPs all move together.
+- global_defs {
+-     @lvs_agent conntrack_sync
+- }
++ global_defs {
++     @lvs_agent peer 192.0.2.3
++     @lvs_agent peer_key file:/etc/keepalived/peer.key
++     @lvs_agent conntrack_sync
++ }
++ vrrp_instance V {
++     interface eth0
++     virtual_router_id 51
++     virtual_ipaddress {
++         192.0.2.80
++     }
++ }
+
 @ ping-node-alone
 Directors compare which ping nodes each of them can reach. They need the peer link for that.
 - global_defs {

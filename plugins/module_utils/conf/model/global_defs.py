@@ -120,6 +120,9 @@ class GlobalDefs(Declared):
     peer_probe: bool | None = key(
         OnOff(), "backups send requests through the master, and report an outage", default=True, agent=True
     )
+    conntrack_sync: bool | None = key(
+        OnOff(), "a pair of routers keeps its tracked connections, by conntrackd", default=False, agent=True
+    )
     ping_nodes: tuple[tuple[str, ...], ...] = key(
         AddressesLine(),
         "an outside host such as the gateway, or several that count as one; the director "

@@ -67,6 +67,29 @@ def peers_have_a_key(context: RuleContext) -> None:
         )
 
 
+def conntrack_sync_has_a_pair(context: RuleContext) -> None:
+    """conntrackd copies from one master to one backup, and the peer link tells it which is which."""
+    document = context.document
+    glob, instances = effective.global_defs(document), document.vrrp_instances
+    if not glob.conntrack_sync:
+        return
+    grouped = {name for group in document.vrrp_sync_groups[:1] for name in group.group or ()}
+    has_one_master = len(instances) == 1 or grouped.issuperset(instance.name for instance in instances)
+    if not glob.peer_key or not instances:
+        cause, remedy = "a vrrp_instance and the peer link", "add them; in the short form, remove `peer_link: false`"
+    elif len(glob.peers) > 1:
+        cause, remedy = (
+            f"a pair, but there are {len(glob.peers) + 1} directors",
+            "conntrackd copies to one partner only",
+        )
+    elif not has_one_master or any(instance.active_active for instance in instances):
+        cause = "one master for all VIPs"
+        remedy = "put all instances into one sync group; in the short form, give no VIP its own `track` or `directors`"
+    else:
+        return
+    context.error("conntrack-sync-unfit", f"conntrack_sync needs {cause}", glob, "conntrack_sync", help_text=remedy)
+
+
 def scripts(document: model.Document) -> Iterator[tuple[Declared, str, model.Script | None]]:
     """(block, attribute, script) of every script in a file."""
     glob = document.global_defs
@@ -205,6 +228,7 @@ def reload_words_fit(context: RuleContext) -> None:
 RULES = (
     mail_has_a_server,
     peers_have_a_key,
+    conntrack_sync_has_a_pair,
     scripts_exist,
     script_security_is_enabled,
     script_times_fit,

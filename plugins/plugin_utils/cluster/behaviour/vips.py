@@ -98,6 +98,8 @@ def _describe_election(part: model.Document, ranks: Ranks, *, is_balanced: bool)
         yield "A new master first calls a command for the address, and gives the VIP up if that fails [acquire]."
     if _has_link(part) and is_balanced and settings.peer_compare is not False:
         yield "If the master loses half of the servers or more, and a backup does not, the VIP moves [peer_compare]."
+    if settings.conntrack_sync:
+        yield "The backup has a copy of all forwarded connections, so they go on after a move [conntrack_sync]."
     if _has_link(part) and settings.ping_nodes:
         nodes, wait = join_names(node[0] for node in settings.ping_nodes), format_seconds(bridge.reach.STEADY)
         yield f"The hosts ping {nodes}. If a backup reaches more of these for {wait}, the VIP moves [ping_nodes]."
@@ -144,7 +146,12 @@ def _describe_connections(
         return
     if not instance.finish_timeout or not _has_link(part):
         word = "peer_link" if instance.finish_timeout else "finish_timeout"
-        yield f"A move breaks all open connections, and idle clients do not notice that [{word}]."
+        which = (
+            "the connections to the VIP itself"
+            if effective.global_defs(part).conntrack_sync
+            else "all open connections"
+        )
+        yield f"A move breaks {which}, and idle clients do not notice that [{word}]."
         return
     limit = format_seconds(instance.finish_timeout)
     yield (

@@ -79,6 +79,8 @@ def expand(description: Block, path: str, *, has_keepalived: bool, lacks_nft: bo
     wanted = services.read_services(reading, description.get("services"), [str(vip.address) for vip in addresses])
     if addresses or list_blocks(config, "vrrp_instance"):
         config = {"peer_link": True, **config}
+    if "conntrack_sync" in description:
+        _add_conntrack_sync(reading, config, description["conntrack_sync"])
     if addresses:
         every = [*addresses, *gateways]
         balanced = services.find_balanced(wanted, config, [vip.address for vip in every])
@@ -106,6 +108,14 @@ def _secure_scripts(config: Block, description: Block) -> None:
     has_scripts = has_key(description, "MISC_CHECK", *_SCRIPT_KEYS)
     if has_scripts and isinstance(settings, dict) and "enable_script_security" not in settings:
         config["global_defs"] = {"enable_script_security": True, "script_user": "root", **settings}
+
+
+def _add_conntrack_sync(reading: Reading, config: Block, value: object) -> None:
+    """Pass the key on to global_defs, whose rules judge it."""
+    settings = config.get("global_defs") or {}
+    if isinstance(settings, dict):
+        config["global_defs"] = {"conntrack_sync": value, **settings}
+        reading.places[f"{reading.root}.global_defs.conntrack_sync"] = f"{reading.root}.conntrack_sync"
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:

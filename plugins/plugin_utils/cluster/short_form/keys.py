@@ -29,6 +29,7 @@ OF_CLUSTER = {
     "gateway": Key(("string", "object", "array"), "for NAT: the address that the real servers use as their gateway"),
     "services": Key(("object", "array"), "the services to balance"),
     "track": Key(("string", "integer", "object", "array"), "the systemd units and ports that the VIP's host must have"),
+    "conntrack_sync": Key(("boolean",), "a pair of routers keeps its forwarded connections when the VIPs move"),
 }
 """The other keys are those of the long form, and with `vip` the keywords of vrrp_instance."""
 

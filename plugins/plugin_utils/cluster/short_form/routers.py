@@ -171,7 +171,9 @@ def _choose_for_clients(reading: Reading, config: Block, group: _Group, vip: Vip
     """Return what a floating IP does for the clients of the host's own programs."""
     if vip.is_balanced or vip.is_active_active or reading.has_keepalived:
         return {}
-    on_move = _choose_on_move(group, vip, has_link=is_on(config["peer_link"]))
+    # A router's connections go on at the next master, so the old one must neither finish nor reset them.
+    is_router = is_on(get_options(config, "global_defs").get("conntrack_sync"))
+    on_move = {} if is_router else _choose_on_move(group, vip, has_link=is_on(config["peer_link"]))
     return {**on_move, "redispatch": True, "reply_from_vip": True}
 
 

@@ -1,0 +1,127 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""conntrack_sync with real agents and the real conntrackd. The tests share one pair, and leave it healthy."""
+
+import os
+import re
+import signal
+import socket
+
+import pytest
+from netns import becomes, wait
+from router_pair import NONE_BROKEN, ask, count_entries, find_conntrackd, routers, signal_conntrackd
+
+pytestmark = pytest.mark.netns(limit=300)
+
+
+@pytest.fixture(scope="module")
+def pair():
+    with routers() as pair:
+        pair.install(pair.describe(advert_int=0.5))
+        for router in pair.directors:
+            pair.start(router)
+        yield pair
+
+
+@pytest.fixture(autouse=True)
+def _logs(pair):
+    yield
+    for router in pair.directors:
+        print(router.name, *[line for line in router.log().splitlines() if " DEBUG " not in line][-40:], sep="\n")
+
+
+def list_flows(router):
+    """Return the client's open flows that the router knows."""
+    lines = [line for line in router.run("conntrack", "-L").splitlines() if "ESTABLISHED" in line or "udp" in line]
+    return set(re.findall(r"src=(?:10.1.0.9|fd01::9) \S+ sport=\d+ dport=700\d", "\n".join(lines)))
+
+
+def stand_by(pair, master, backup):
+    ask(master, "standby")
+    becomes(pair.list_masters, [backup])
+    ask(master, "end")
+
+
+def test_a_planned_move_and_its_return_break_nothing(pair):
+    master, backup = pair.await_health()
+    with pair.open_flows() as flows:
+        for giver, taker in ((master, backup), (backup, master)):
+            stand_by(pair, giver, taker)
+            assert flows.count_broken() == NONE_BROKEN
+            pair.await_health()
+
+
+def test_a_copy_that_ends_on_the_former_master_ends_no_connection(pair):
+    master, backup = pair.await_health()
+    with pair.open_flows() as flows:
+        stand_by(pair, master, backup)
+        statistics = ("conntrackd", "-C", f"{master.folder}/conntrackd.conf", "-s")
+        becomes(lambda: master.run(*statistics).split()[5], "0")  # the entries that it takes for its own
+        master.run("conntrack", "-F")
+        assert flows.count_broken() == NONE_BROKEN
+        stand_by(pair, backup, master)  # this move waits for a new copy
+        assert flows.count_broken() == NONE_BROKEN
+
+
+def test_a_router_that_returns_takes_over_only_with_a_complete_copy(pair):
+    master, backup = pair.await_health()
+    backup.stop(backup.program, limit=30)
+    assert (find_conntrackd(backup), backup.run("nft", "list", "tables")) == (None, "table inet router\n")
+    backup.run("conntrack", "-F")
+    with pair.open_flows() as flows:
+        pair.fill(5000)
+        becomes(lambda: count_entries(master) >= 5000, expected=True)
+        file = (backup.folder / "conf").read_text()
+        preferred = file.replace("nopreempt", "").replace(f"priority {backup.priority}", "priority 220")
+        backup.start_engine("agent", preferred)
+        becomes(pair.list_masters, [backup], 30)
+        assert count_entries(backup) >= 5000
+        assert flows.count_broken() == NONE_BROKEN
+        (backup.folder / "conf").write_text(file)
+        ask(backup, "reload")
+        backup.stop(backup.program, limit=30)
+        becomes(pair.list_masters, [master])
+        assert flows.count_broken() == NONE_BROKEN
+    pair.start(backup)
+
+
+def test_a_crash_breaks_nothing_although_conntrackd_has_died_before(pair):
+    master, backup = pair.await_health()
+    with pair.open_flows() as flows:
+        assert len(list_flows(master)) >= 18
+        becomes(lambda: list_flows(master) - list_flows(backup), set())
+        signal_conntrackd(backup, signal.SIGKILL)
+        becomes(lambda: "conntrackd-down" in str(backup.status()["problems"]), expected=True)
+        master.connect_switches(connected=False)
+        becomes(lambda: backup.has(pair.vip), expected=True)
+        assert flows.count_broken() == NONE_BROKEN
+    master.connect_switches(connected=True)
+
+
+def test_a_conntrackd_that_hangs_is_a_problem_on_both_routers_and_holds_no_move_up(pair):
+    master, backup = pair.await_health()
+    pid = find_conntrackd(backup)
+    assert os.sched_getscheduler(pid) == os.SCHED_OTHER
+    os.kill(pid, signal.SIGSTOP)
+    expected = [["conntrackd-behind" if router is master else "conntrackd-down"] for router in pair.directors]
+    becomes(pair.list_problems, expected, 30)
+    assert pair.list_masters() == [master]
+    stand_by(pair, master, backup)
+    signal_conntrackd(backup, signal.SIGKILL)
+
+
+@pytest.mark.parametrize("source", ["10.0.0.9", "partner"])
+def test_no_stranger_reaches_conntrackd(pair, source):
+    master, backup = pair.await_health()
+    address = f"10.0.0.{master.last}" if source == "partner" else source
+    backup.run("nft", "add table probe; add chain probe late { type filter hook input priority 10; }")
+    backup.run("nft", "add rule probe late udp sport 9 udp dport { 3780, 3781 } counter")
+    with pair.site.client, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
+        sender.setsockopt(socket.IPPROTO_IP, socket.IP_TRANSPARENT, 1)
+        sender.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, 254 if source == "partner" else 255)
+        sender.bind((address, 9))
+        for port in (3780, 3781):
+            sender.sendto(b"entry", (f"10.0.0.{backup.last}", port))
+    assert wait(lambda: "packets 0" not in backup.run("nft", "list", "table", "probe"), 10) is not None
+    assert "packets 1 " in backup.run("nft", "list", "table", "probe")
+    backup.run("nft", "delete table probe")
