@@ -36,7 +36,7 @@ them on to the children that subscribe to them:
     checker -> parent      TableState, of which the parent makes the fact Impaired for vrrp and peers
     vrrp -> peers          Returning, TakingOver, Released; Standings, a fact
     peers -> vrrp          Returned, ExtendReturn, GiveWay, Advertise, Announce, MayYield, HandedOver
-    vrrp <-> peers         PrepareStandby, PrepareTakeover; StandbyPrepared
+    vrrp <-> peers         PrepareStandby, PrepareTakeover; SuccessorPrepared
     vrrp <-> peers         the reports of shares/fallback.py, on a line of their own (ipc/direct_io.py)
     peers <-> checker      AskSettled, PeerLedger, Examine; Settled, Examined, the facts OwnLedger and ServiceHealth
     peers <-> checker      JudgeDrain, DrainJudged; DrainOpinion, ProposeDrain

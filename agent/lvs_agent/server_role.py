@@ -32,7 +32,7 @@ _BY_KIND = {
     FailureKind.REFUSED: Role.SILENT,
     FailureKind.SILENT: Role.SILENT,
     FailureKind.BAD_RESPONSE: Role.DENIES,
-    FailureKind.STANDBY: Role.DENIES,
+    FailureKind.REPLICA: Role.DENIES,
     FailureKind.NOT_ASKED: Role.NOT_ASKED,
 }
 
@@ -41,7 +41,7 @@ class TrackedRole(NamedTuple):
     """The role of a tracked application. passed_at: when it last passed, on the monotonic clock; 0 while it passes.
 
     timeout: its primary_timeout. is_equal: as in `Outcome`, or by same_data. is_read_only, lineage: as in `Outcome`.
-    is_standby: it fails with the response of a healthy standby.
+    says_replica: it fails with the response of a healthy standby.
     """
 
     role: Role
@@ -49,7 +49,7 @@ class TrackedRole(NamedTuple):
     passed_at: float = 0.0
     is_equal: bool = False
     is_read_only: bool = False
-    is_standby: bool = False
+    says_replica: bool = False
     lineage: Lineage | None = None
 
 

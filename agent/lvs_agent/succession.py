@@ -441,8 +441,8 @@ def is_lagging(record: Record, lineage: Lineage | None) -> bool:
     return record.is_lacked_by(lineage)
 
 
-def has_caught_up(lineage: Lineage | None, *, is_standby: bool) -> bool:
+def has_caught_up(lineage: Lineage | None, *, says_replica: bool) -> bool:
     """Return whether a stale server has become a replica. MySQL's read_only alone does not make it one."""
     if lineage is None:
-        return is_standby
+        return says_replica
     return bool(lineage.sources) and not (lineage.is_connecting and lineage.position is None)

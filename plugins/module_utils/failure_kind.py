@@ -23,7 +23,7 @@ class FailureKind(enum.Enum):
     """The server has responded or closed the connection, but not as expected."""
     EXPIRED = "expired"
     """A client's request has met an expired certificate. For a check, that is a bad response."""
-    STANDBY = "standby"
+    REPLICA = "standby"
     """A database works, and says that it is not the primary."""
     NOT_ASKED = "not-asked"
     """The sender could not ask, so nothing is known about the server."""
@@ -38,7 +38,7 @@ _REMEDIES = {
     FailureKind.REFUSED: "start the service, let it listen on this address, or correct the port of the check",
     FailureKind.SILENT: "look whether the application hangs or is overloaded; if it is only slow, raise the timeout",
     FailureKind.EXPIRED: "renew the certificate, and reload the server that uses it",
-    FailureKind.STANDBY: "promote one of the servers, or bring the primary back",
+    FailureKind.REPLICA: "promote one of the servers, or bring the primary back",
     FailureKind.NOT_ASKED: "give the check what it lacks on this director",
 }
 

@@ -10,7 +10,7 @@ import enum
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .status_types import Server
+    from .status_types import ServerStatus
 
 
 class ServerReason(enum.Enum):
@@ -65,11 +65,11 @@ EXPLANATIONS = {
 _BY_VALUE = {reason.value: reason for reason in ServerReason}
 
 
-def read_reasons(server: Server) -> list[ServerReason]:
+def read_reasons(server: ServerStatus) -> list[ServerReason]:
     """Return the reasons in the status of a server, without those that only a later version knows."""
     return [_BY_VALUE[value] for value in server.get("reasons", ()) if value in _BY_VALUE]
 
 
-def read_weight_as_master(server: Server) -> int | None:
+def read_weight_as_master(server: ServerStatus) -> int | None:
     """Return the weight that a server has wherever clients arrive. It differs only on a backup that is a local node."""
     return server.get("weight_as_master", server["weight"])

@@ -248,7 +248,7 @@ class Load(TypedDict):
     dry_run: bool
 
 
-class Failure(TypedDict):
+class LastFailure(TypedDict):
     """The result with which a check of a server last went down."""
 
     check: str
@@ -256,7 +256,7 @@ class Failure(TypedDict):
     age: float
 
 
-class _Server(TypedDict):
+class _ServerStatus(TypedDict):
     name: str
     alive: bool
     held: bool
@@ -266,7 +266,7 @@ class _Server(TypedDict):
     checks: list[Check]
 
 
-class Server(_Server, total=False):
+class ServerStatus(_ServerStatus, total=False):
     """A real server. `weight` is the one wanted in the table, None if it is not to be there. `runtime_weight`: set by
     `lvs-agent weight` in place of `configured_weight`.
     """
@@ -282,7 +282,7 @@ class Server(_Server, total=False):
     since_seconds: float
     """The time for which `alive` has had its value."""
     transitions: int
-    last_failure: Failure
+    last_failure: LastFailure
     flapping: bool
     load: Load
     runtime_weight: int
@@ -333,7 +333,7 @@ class _Pool(TypedDict):
 
 class Pool(_Pool, total=False):
     """A virtual server without its real servers. `backup_pool`: only if some of these have `backup`. `traffic`, here
-    and in a Server: the kernel's counters, which only the page and the text of `status` ask for.
+    and in a server: the kernel's counters, which only the page and the text of `status` ask for.
     """
 
     label: str
@@ -357,7 +357,7 @@ class Pool(_Pool, total=False):
 class Service(Pool):
     """A virtual server."""
 
-    servers: list[Server]
+    servers: list[ServerStatus]
 
 
 class _Drain(Signed):

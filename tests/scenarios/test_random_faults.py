@@ -28,8 +28,8 @@ from lvs_agent.vrrp.events import (
     FaultCleared,
     FaultRaised,
     PlannedEnd,
-    PlannedStandBy,
     PlannedTakeOver,
+    PlannedYield,
     PriorityChanged,
     Shutdown,
 )
@@ -167,7 +167,7 @@ class Faulty(World):
                 lambda: self._link(name, not node.linked),
                 lambda: self.give(name, PriorityChanged(rng.randrange(1, 255))),
                 lambda: self._reload(name, rng),
-                lambda: self.give(name, rng.choice((PlannedTakeOver, PlannedStandBy, PlannedEnd, PlannedEnd))()),
+                lambda: self.give(name, rng.choice((PlannedTakeOver, PlannedYield, PlannedEnd, PlannedEnd))()),
             ]
         rng.choice(faults)()
         self.disturbed = self.now
@@ -182,7 +182,7 @@ class Faulty(World):
                 self.disturbed = self.now
 
         self.start(name)
-        self.give(name, PlannedStandBy())
+        self.give(name, PlannedYield())
         self.at(until, go_on)
 
     def _heal(self) -> None:

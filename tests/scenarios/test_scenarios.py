@@ -16,8 +16,8 @@ from lvs_agent.vrrp.events import (
     FaultCleared,
     FaultRaised,
     PlannedEnd,
-    PlannedStandBy,
     PlannedTakeOver,
+    PlannedYield,
     PriorityChanged,
     Shutdown,
 )
@@ -45,7 +45,7 @@ WORDS: dict[str, Callable[[str], object]] = {
     "garp_master_refresh_repeat": int,
     "garp_extra": float,
     "garp_extra_addresses": lambda text: tuple(text.split(",")),
-    "late_stands_by": lambda text: text == "yes",
+    "steps_down_if_late": lambda text: text == "yes",
     "garp_lower_prio_repeat": int,
     "garp_lower_prio_delay": float,
 }
@@ -114,7 +114,7 @@ class Script:
 
     def do_standby(self, names: list[str]) -> None:
         for name in names:
-            self.world.give(name, PlannedStandBy())
+            self.world.give(name, PlannedYield())
 
     def do_end(self, names: list[str]) -> None:
         for name in names:

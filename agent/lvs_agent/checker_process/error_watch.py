@@ -133,4 +133,4 @@ def _shows_error(task: Task[Any]) -> bool:
     outcome = task.last.outcome if task.last else None
     if outcome is None or outcome.ok or outcome.answer is not None:
         return False
-    return outcome.kind in (FailureKind.BAD_RESPONSE, FailureKind.STANDBY)
+    return outcome.kind in (FailureKind.BAD_RESPONSE, FailureKind.REPLICA)

@@ -20,7 +20,7 @@ FLAP_COUNT, FLAP_WINDOW = 3, 600.0
 """A server is flapping if it went down so many times within so many seconds."""
 
 
-class Failure(NamedTuple):
+class FailedCheck(NamedTuple):
     """The result with which a check went down."""
 
     at: float
@@ -40,7 +40,7 @@ class ServerHistory(NamedTuple):
     since: float
     transitions: int = 0
     falls: tuple[float, ...] = ()
-    failure: Failure | None = None
+    failure: FailedCheck | None = None
 
     def is_flapping(self, now: float) -> bool:
         """Return whether it went down FLAP_COUNT times within the last FLAP_WINDOW."""
@@ -59,7 +59,7 @@ class ServerHistory(NamedTuple):
 def _parse_service(value: Any) -> dict[str, ServerHistory]:
     servers = {}
     for server, (up, since, transitions, falls, raw) in value.items():
-        failure = None if raw is None else Failure(float(raw[0]), str(raw[1]), str(raw[2]))
+        failure = None if raw is None else FailedCheck(float(raw[0]), str(raw[1]), str(raw[2]))
         is_up = None if up is None else bool(up)
         servers[server] = ServerHistory(is_up, float(since), int(transitions), tuple(map(float, falls)), failure)
     return servers
@@ -95,7 +95,7 @@ class History:
                 servers[str(key)] = before.follow(now, up=state.up)
             self._unsaved.add(name)
 
-    def record_failure(self, service: str, server: str, failure: Failure, *, was_up: bool) -> None:
+    def record_failure(self, service: str, server: str, failure: FailedCheck, *, was_up: bool) -> None:
         """Take the result of a check that is down. One that was down before only fills a gap."""
         servers = self.services[service]
         before = servers[server]

@@ -22,7 +22,7 @@ from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:
     from ..ipvs.diff import Change
-    from ..ipvs.failure import Failure
+    from ..ipvs.failure import RefusedChange
     from ..ipvs.netlink_io import Ipvs
     from ..ipvs.stats import ServiceStats
     from ..ipvs.table import Entry, ServiceKey, Table
@@ -44,7 +44,7 @@ class KernelTable:
         self._namespace, self._open_ipvs = namespace, open_ipvs
         self.ipvs: Ipvs | None = None
         self.counters = {"changes": 0, "refused": 0, "reconciles": 0, "repaired": 0, "added": 0}
-        self.failures: dict[ServiceKey, list[Failure]] = {}
+        self.failures: dict[ServiceKey, list[RefusedChange]] = {}
         """What the kernel refused at the last update of each service."""
         self.access_error = ""
         """Why the table cannot be accessed; '' when it can."""

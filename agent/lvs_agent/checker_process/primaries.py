@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIG
 from .. import primary_advice
 from ..control import events
 from ..failure_kind import FailureKind
-from ..plan.track_checks import read_standby_signs
+from ..plan.track_checks import read_replica_signs
 from ..pool.primary import FIRST_RESULT_TIME, Election, Opinion, Sighting, choose_opinion, elect, list_awaited
 from ..problem import Finding, make_finding
 from ..server_role import Role, classify_failure
@@ -257,7 +257,7 @@ class Primaries:
         passes = (
             task.last.at - task.last.duration if task.last and task.last.outcome.ok else -math.inf for task in tasks
         )
-        signs = read_standby_signs(service.block)
+        signs = read_replica_signs(service.block)
         may_stay_busy = service.block.primary_timeout is None and service.pool.sorry is None
         return Sighting(
             role,
@@ -267,7 +267,7 @@ class Primaries:
             lineage=next((one.lineage for one in outcomes if one.lineage is not None), None),
             is_retrying=role is Role.CLAIMS and not all(one.ok for one in outcomes),
             is_read_only=any(one.is_read_only for one in outcomes),
-            is_standby=any(signs.match(one) or (not one.ok and one.kind is FailureKind.STANDBY) for one in outcomes),
+            says_replica=any(signs.match(one) or (not one.ok and one.kind is FailureKind.REPLICA) for one in outcomes),
             is_overdue=_is_overdue(tasks, now),
             is_hanging=any(_is_late(task, HANG_TIME, now) for task in tasks),
             is_busy=may_stay_busy and role is Role.SILENT and all(map(_is_slow_database, failed)),

@@ -52,7 +52,7 @@ class _Usage(NamedTuple):
 
 
 @dataclass
-class _Server:
+class _LeavingServer:
     """block: for its checks. None if only the kernel's table knows the server."""
 
     destination: Destination
@@ -78,7 +78,7 @@ class RemovedServers:
         """is_serving: whether clients come to this director. on_ended: gets the services that lose such a server."""
         self._loop, self._table, self._pools, self._runner = loop, table, pools, runner
         self._is_serving, self._on_ended = is_serving, on_ended
-        self._servers: dict[str, dict[str, _Server]] = {}
+        self._servers: dict[str, dict[str, _LeavingServer]] = {}
         """By virtual server and name."""
         self._cut: list[RemovedServer] = []
         """Those that have lost clients since the last reload. A play may ask only after their time is over."""
@@ -102,7 +102,7 @@ class RemovedServers:
             return True
         return old is not service and not old.real_servers.keys() <= service.real_servers.keys()
 
-    def _find_servers(self, service: Service, old: Service | None, table: Table) -> dict[str, _Server]:
+    def _find_servers(self, service: Service, old: Service | None, table: Table) -> dict[str, _LeavingServer]:
         now, known, servers = self._loop.now(), self._servers.get(service.name, {}), {}
         for key in (place.key for place in service.services if place.key in table):
             planned = {destination_in(service, key, name).key for name in service.destinations}
@@ -114,9 +114,9 @@ class RemovedServers:
                 name = server_name(service.block, destination.address, destination.port if has_own_port else 0)
                 if old is not None and destination.key in former:
                     own = former[destination.key]
-                    servers[name] = _Server(old.destinations[own], old.real_servers[own], now, now)
+                    servers[name] = _LeavingServer(old.destinations[own], old.real_servers[own], now, now)
                 else:
-                    servers[name] = known.get(name) or _Server(destination, None, now, now)
+                    servers[name] = known.get(name) or _LeavingServer(destination, None, now, now)
         return servers
 
     def add_checks(self, document: model.Document) -> model.Document:

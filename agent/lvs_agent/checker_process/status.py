@@ -21,7 +21,7 @@ from ..checks.protocols.track_file import FileCheck
 from ..control import events
 from ..ipvs.table import Forward
 from ..network import format_ports
-from ..plan.track_checks import read_standby_signs
+from ..plan.track_checks import read_replica_signs
 from ..pool import events as pool_events
 from ..server_reason import ServerReason
 
@@ -103,7 +103,7 @@ def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> 
 
 def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:
     """Return the servers that are down only by the response of a standby. failures: by service and server."""
-    standbys, signs = set(), read_standby_signs(service.block)
+    standbys, signs = set(), read_replica_signs(service.block)
     if any(signs):
         for name in service.real_servers:
             attempts = failures.get((service.name, name))

@@ -16,7 +16,7 @@ from ..checks.protocols.upstream import UpstreamCheck
 from ..control import events
 from ..plan import mail as plan_mail
 from ..pool import state as pool_state
-from .history import Failure
+from .history import FailedCheck
 from .notices import CheckChange
 from .records import list_checks
 from .stall_watch import is_watched
@@ -74,7 +74,7 @@ class Verdicts:
         elif not outcome.ok:
             log.info(events.CHECK_FAILED_ONCE, key.check.name, key.server, key.service, outcome.text)
         if not after.up and not outcome.ok:
-            failure = Failure(self._loop.now(), key.check.name, outcome.text)
+            failure = FailedCheck(self._loop.now(), key.check.name, outcome.text)
             self._pools.history.record_failure(key.service, key.server, failure, was_up=before.up)
         if before.has_run and after.up is not before.up:
             self._allow_for_outage(key, has_passed=after.up)

@@ -78,7 +78,7 @@ class FallbackTask(SessionTask[FallbackCheck]):
 
 def _is_response(outcome: Outcome) -> bool:
     """Return whether the application has understood the request."""
-    return outcome.ok or bool(outcome.status) or outcome.kind is FailureKind.STANDBY
+    return outcome.ok or bool(outcome.status) or outcome.kind is FailureKind.REPLICA
 
 
 def _choose_fallback(check: FallbackCheck, failure: Outcome, now: float) -> _Fallback | None:

@@ -68,13 +68,13 @@ class Outcome(NamedTuple):
 TOO_MANY_REQUESTS = 429
 MISDIRECTED = 421
 """The status of a failure also if a TLS server has turned away a client that names no site."""
-NO_ROW = Outcome(False, "query: no row", kind=FailureKind.STANDBY)
+NO_ROW = Outcome(False, "query: no row", kind=FailureKind.REPLICA)
 """A database ran the query, and its answer is no."""
-OUTRANKED = Outcome(False, "it commits no writes now, and another server does", kind=FailureKind.STANDBY)
+OUTRANKED = Outcome(False, "it commits no writes now, and another server does", kind=FailureKind.REPLICA)
 """Takes the place of a success with `is_read_only`."""
 
 
-class StandbySigns(NamedTuple):
+class ReplicaSigns(NamedTuple):
     """The failures by which a server says that it is a healthy standby: no_row_is_standby and standby_status."""
 
     no_row: bool = False
@@ -87,8 +87,8 @@ class StandbySigns(NamedTuple):
         if outcome.ok:
             return False
         if self.any_response:
-            return outcome.kind in (FailureKind.STANDBY, FailureKind.BAD_RESPONSE)
-        return (self.no_row and outcome.kind is FailureKind.STANDBY) or 0 < outcome.status == self.status
+            return outcome.kind in (FailureKind.REPLICA, FailureKind.BAD_RESPONSE)
+        return (self.no_row and outcome.kind is FailureKind.REPLICA) or 0 < outcome.status == self.status
 
 
 Step = tuple[bytes, Optional[Outcome]]

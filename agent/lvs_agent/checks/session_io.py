@@ -50,7 +50,7 @@ class SessionTask(StreamTask[StreamCheckT_co]):
 
     def close(self, outcome: Outcome) -> None:
         """A healthy server may end a session, as Sentinel does at each failover. So only a new one can fail."""
-        has_response = outcome.ok or outcome.kind is FailureKind.STANDBY
+        has_response = outcome.ok or outcome.kind is FailureKind.REPLICA
         if has_response and self.sock is not None and self.conversation is not None and self.conversation.stays_open:
             self.loop.forget(self.sock.fileno())
             self._idle, self.sock, self.conversation = (self.sock, self.conversation), None, None  # pylint: disable=assigning-non-slot

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from ..ipvs.table import Destination, ServiceKey
     from ..measure.messages import Result
     from ..measure.plan import Probe
-    from ..measure.record import Failure
+    from ..measure.record import FailedRequests
 
 COUNTER_TIME = 4.5
 """Seconds between two readings of the counters, which the kernel updates every two."""
@@ -208,7 +208,7 @@ class _Survey:
             self.note(heading, name, "requests served")
         return True
 
-    def _note_failure(self, code: str, name: str, probe: Probe, failure: Failure) -> None:
+    def _note_failure(self, code: str, name: str, probe: Probe, failure: FailedRequests) -> None:
         service = name_service(probe.key) if probe.key else ""
         excuse = judge.find_excuse(add_agent_view(failure.facts, self._view, service, probe.target["service"]))
         if excuse is None:

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
         Readiness,
         RemovedServer,
         Request,
-        Server,
+        ServerStatus,
         Service,
         Share,
         Status,
@@ -327,7 +327,7 @@ def _describe_lookup(pool: DnsPool) -> str:
 
 
 def _explain_server(
-    service: Service, server: Server, reasons: list[ServerReason], state: State, *, verbose: bool
+    service: Service, server: ServerStatus, reasons: list[ServerReason], state: State, *, verbose: bool
 ) -> Iterator[str]:
     """List what is unusual about a server, the results of failed checks first. Some items are empty."""
     has_fault = state.kind in (BAD, DOUBT)
@@ -348,7 +348,7 @@ def _explain_server(
         yield words.describe_last_failure(server)
 
 
-def _describe_weight(server: Server) -> str:
+def _describe_weight(server: ServerStatus) -> str:
     weight = f"weight {server['weight']}" if server["weight"] is not None else "not in the table"
     load = server.get("load")
     if load and server["weight"] is not None:

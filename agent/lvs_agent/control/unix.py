@@ -37,7 +37,7 @@ MAX_UNREAD = 64 << 20
 _CHUNK_SIZE = 1 << 20
 
 
-class Server:
+class Listener:
     """Listens at `path` on an event loop. Raises OSError if the socket cannot be created."""
 
     def __init__(self, loop: Loop, path: str, handler: Handler, *, is_public: bool = False) -> None:

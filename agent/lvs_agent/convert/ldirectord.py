@@ -42,7 +42,7 @@ MAX_RANGE_SIZE = 4096
 
 
 @dataclass(frozen=True)
-class Server:
+class DeclaredServer:
     """One real server. request, receive: its own ones, '' for the section's."""
 
     line: int
@@ -68,8 +68,8 @@ class Section:
     is_ipv6: bool = False
     options: dict[str, str] = field(default_factory=dict)
     lines: dict[str, int] = field(default_factory=dict)
-    servers: list[Server] = field(default_factory=list)
-    fallback: Server | None = None
+    servers: list[DeclaredServer] = field(default_factory=list)
+    fallback: DeclaredServer | None = None
 
     @property
     def protocol(self) -> str:
@@ -86,7 +86,7 @@ class Section:
         """negotiate, connect, ping, external, external-perl, on, off, or a number of connects."""
         return self.options.get("checktype", "negotiate")
 
-    def check_port(self, server: Server) -> int:
+    def check_port(self, server: DeclaredServer) -> int:
         """The port that ldirectord checks: checkport, the server's own, or the usual one of the service. 0 if none."""
         default_port = next((port for port, service in SERVICES.items() if service == self.service), 0)
         return int(self.options.get("checkport") or (server.port if server.has_port else default_port))
@@ -98,7 +98,7 @@ class Configuration:
 
     options: Mapping[str, str]
     lines: Mapping[str, int]
-    fallbacks: Mapping[int, Server]
+    fallbacks: Mapping[int, DeclaredServer]
     """The global fallback servers by address family."""
     sections: tuple[Section, ...]
 
@@ -132,7 +132,7 @@ class _Reader:
         self.source, self.names = source, names
         self.options: dict[str, str] = {}
         self.lines: dict[str, int] = {}
-        self.fallbacks: dict[int, Server] = {}
+        self.fallbacks: dict[int, DeclaredServer] = {}
         self.sections: list[Section] = []
 
     def read(self) -> Configuration:
@@ -296,7 +296,7 @@ class _Reader:
             raise self.source.refuse(at, f"'{port}' is no port")
         return port_number
 
-    def _servers(self, at: int, value: str, section: Section) -> list[Server]:
+    def _servers(self, at: int, value: str, section: Section) -> list[DeclaredServer]:
         first, arrow, rest = value.partition("->")
         if not arrow or section.is_ipv6:
             return [self._server(at, value, section)]
@@ -309,9 +309,11 @@ class _Reader:
         count = int(IPv4Address(end)) - int(IPv4Address(start)) + 1
         if not 0 < count <= MAX_RANGE_SIZE:
             raise self.source.refuse(at, f"{start}->{end} is not a range of 1 to {MAX_RANGE_SIZE} servers")
-        return [Server(**{**vars(template), "address": str(IPv4Address(start) + step)}) for step in range(count)]
+        return [
+            DeclaredServer(**{**vars(template), "address": str(IPv4Address(start) + step)}) for step in range(count)
+        ]
 
-    def _server(self, at: int, value: str, section: Section, *, fallback: bool = False) -> Server:
+    def _server(self, at: int, value: str, section: Section, *, fallback: bool = False) -> DeclaredServer:
         match = re.match(r"(\[[^\]]*\]|[^\s:]+)(?::(\S*))?(?:\s+(.*))?$", value.rstrip(), re.DOTALL)
         if not match:
             raise self.source.refuse(at, f"'{value.strip()}' is not a valid server")
@@ -341,7 +343,7 @@ class _Reader:
                 )
                 number_ = section.port
         options = self._server_options(at, rest[len(forward) :].strip()) if not fallback else {}
-        return Server(at, address, number_, forward or "gate", has_port=bool(port and number_), **options)  # type: ignore[arg-type]
+        return DeclaredServer(at, address, number_, forward or "gate", has_port=bool(port and number_), **options)  # type: ignore[arg-type]
 
     def _server_options(self, at: int, rest: str) -> dict[str, object]:
         """The weight, request and thresholds of one server."""

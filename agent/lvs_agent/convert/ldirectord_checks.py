@@ -14,7 +14,7 @@ from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 from .yaml_types import Settings
 
 if TYPE_CHECKING:
-    from .ldirectord import Configuration, Section, Server
+    from .ldirectord import Configuration, DeclaredServer, Section
 
 Check = dict[str, Settings]
 
@@ -39,7 +39,7 @@ CHECK_OPTIONS = {
 }
 
 
-def command_of(section: Section, server: Server) -> list[str]:
+def command_of(section: Section, server: DeclaredServer) -> list[str]:
     """The command line of an external check for a server."""
     command = section.options.get("checkcommand", "/bin/true")
     words = ["/usr/bin/perl", command] if section.checktype == "external-perl" else [command]
@@ -56,7 +56,7 @@ class Checks:
         self._reported: list[str] = []
         self.port: dict[str, int] = {}
 
-    def convert(self, server: Server) -> list[Check]:
+    def convert(self, server: DeclaredServer) -> list[Check]:
         """The checks of one server; none if ldirectord always counts it as up."""
         kind = self.section.checktype
         connects = re.match(r"\d+", kind)
@@ -88,7 +88,7 @@ class Checks:
         interval = self.configuration.interval(self.section)
         return {"connect_timeout": timeout, "retry": failures - 1, "delay_before_retry": interval}
 
-    def _choose_port(self, server: Server) -> bool:
+    def _choose_port(self, server: DeclaredServer) -> bool:
         """Set the port of the server's checks. Returns whether there is one."""
         implied, port = server.port or self.section.port, self.section.check_port(server)
         explicit = "checkport" in self.section.options
@@ -126,12 +126,12 @@ class Checks:
         }  # RFC 1035 4.1.1: a response, RCODE 0
         return {"UDP_CHECK": {"payload": f"{DNS_ID}01000001000000000000{question}00000c0001", **reply, **base}}
 
-    def _script(self, server: Server) -> Check:
+    def _script(self, server: DeclaredServer) -> Check:
         times = self._times(self.check_timeout)
         timeout = times.pop("connect_timeout")
         return {"MISC_CHECK": {"misc_path": command_of(self.section, server), "misc_timeout": timeout, **times}}
 
-    def _negotiate_checks(self, server: Server, connects: int) -> list[Check]:
+    def _negotiate_checks(self, server: DeclaredServer, connects: int) -> list[Check]:
         service = self.section.service
         options = {**self.section.options}
         if server.request or server.receive:

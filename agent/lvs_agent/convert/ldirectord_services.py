@@ -10,7 +10,7 @@ from .ldirectord_checks import Checks
 from .source import DIFFERENT, LOST, MEANING, UNUSED, Source
 
 if TYPE_CHECKING:
-    from .ldirectord import Configuration, Section, Server
+    from .ldirectord import Configuration, DeclaredServer, Section
     from .yaml_types import Settings
 
 METHODS = {"gate": "DR", "masq": "NAT", "ipip": "TUN"}
@@ -130,7 +130,7 @@ def _convert_service(source: Source, configuration: Configuration, section: Sect
 def _convert_fallback(
     source: Source, configuration: Configuration, section: Section, block: Settings, default_method: str
 ) -> None:
-    fallback: Server | None = section.fallback or configuration.fallbacks.get(6 if section.is_ipv6 else 4)
+    fallback: DeclaredServer | None = section.fallback or configuration.fallbacks.get(6 if section.is_ipv6 else 4)
     if fallback is not None and section.mark and section.fallback is None:
         source.warn(LOST, section.line, "the fallback of all services has no effect on a firewall mark in ldirectord")
     elif fallback is not None:
@@ -145,7 +145,7 @@ def _convert_fallback(
         block["quorum_up"] = [command, "stop", service, protocol]
 
 
-def _convert_server(server: Server, section: Section, default_method: str, checks: Checks) -> Settings:
+def _convert_server(server: DeclaredServer, section: Section, default_method: str, checks: Checks) -> Settings:
     block: Settings = {"address": server.address, "port": server.port or section.port}
     block["weight"] = 0 if section.checktype == "off" else server.weight
     if server.forward != default_method:

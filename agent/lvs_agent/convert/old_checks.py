@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from .ldirectord_checks import command_of
 
 if TYPE_CHECKING:
-    from .ldirectord import Configuration, Section, Server
+    from .ldirectord import Configuration, DeclaredServer, Section
 
 
 class OldCheck(NamedTuple):
@@ -36,7 +36,7 @@ def list_old_checks(configuration: Configuration) -> list[list[OldCheck]]:
     ]
 
 
-def _describe_check(configuration: Configuration, section: Section, server: Server) -> OldCheck:
+def _describe_check(configuration: Configuration, section: Section, server: DeclaredServer) -> OldCheck:
     options, kind = section.options, section.checktype
     check_timeout, negotiate_timeout = configuration.timeouts(section)
     port = section.check_port(server) or server.port or section.port

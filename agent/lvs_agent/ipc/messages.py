@@ -284,7 +284,7 @@ class PrepareTakeover(Message):
 
 
 @dataclass(frozen=True)
-class StandbyPrepared(Message):
+class SuccessorPrepared(Message):
     """The answer to both: the director that gets the clients is prepared for them."""
 
     number: int

@@ -16,7 +16,7 @@ _DESTINATION = (Verb.NEW_DEST, Verb.SET_DEST)
 
 
 @dataclass(frozen=True)
-class Failure:
+class RefusedChange:
     """A refused ``change``: ``errno`` is the kernel's answer, ``text`` one line for the log."""
 
     change: Change
@@ -24,10 +24,10 @@ class Failure:
     text: str
 
 
-def failure(change: Change, number: int) -> Failure:
-    """Make the Failure for errno ``number``, with its text."""
+def failure(change: Change, number: int) -> RefusedChange:
+    """Make the RefusedChange for errno ``number``, with its text."""
     name = errno.errorcode.get(number, str(number))
-    return Failure(change, number, f"{change.describe()}: {os.strerror(number)} ({name}): {hint(change, number)}")
+    return RefusedChange(change, number, f"{change.describe()}: {os.strerror(number)} ({name}): {hint(change, number)}")
 
 
 def hint(change: Change, number: int) -> str:

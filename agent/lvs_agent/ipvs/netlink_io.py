@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from lvs_agent.ipvs import connections, decode, genl, wire
 from lvs_agent.ipvs.diff import Change, Verb
-from lvs_agent.ipvs.failure import Failure, failure
+from lvs_agent.ipvs.failure import RefusedChange, failure
 from lvs_agent.ipvs.socket_io import IpvsSocket, NoIpvsError
 from lvs_agent.ipvs.stats import ServiceStats
 from lvs_agent.ipvs.table import Entry, Service, ServiceKey, Table
@@ -82,17 +82,17 @@ class Ipvs(IpvsSocket):
     def _destinations(self, key: ServiceKey) -> list[memoryview]:
         return self._dump(wire.of_service(Command.GET_DEST, key))
 
-    def apply(self, changes: Sequence[Change]) -> tuple[Failure, ...]:
+    def apply(self, changes: Sequence[Change]) -> tuple[RefusedChange, ...]:
         """Apply the changes in order, and return those that the kernel refused; the others are applied.
 
         A change whose addresses cannot be encoded is not sent and is returned as a failure (EINVAL).
         """
-        failures: list[Failure] = []
+        failures: list[RefusedChange] = []
         for start in range(0, len(changes), BATCH_SIZE):
             failures += self._batch(changes[start : start + BATCH_SIZE])
         return tuple(failures)
 
-    def _batch(self, changes: Sequence[Change]) -> list[Failure]:
+    def _batch(self, changes: Sequence[Change]) -> list[RefusedChange]:
         refused: dict[int, int] = {}  # position in the batch -> errno
         bodies: list[tuple[int, bytes]] = []
         names: dict[ServiceKey, bytes] = {}

@@ -55,7 +55,7 @@ ALREADY_ABSENT = frozenset({errno.EADDRNOTAVAIL, errno.ENODEV, errno.ESRCH, errn
 
 
 @dataclass(frozen=True)
-class Failure:
+class RefusedObject:
     """An object that the kernel refused, and the errno."""
 
     kernel_object: KernelObject
@@ -139,18 +139,18 @@ class Netlink:
         self._socket.setblocking(False)
         self._socket.bind((0, 0))
 
-    def apply(self, changes: Batch) -> tuple[Failure, ...]:
+    def apply(self, changes: Batch) -> tuple[RefusedObject, ...]:
         """Send the messages and return the failures. The kernel has processed all when this returns."""
-        failures: list[Failure] = []
+        failures: list[RefusedObject] = []
         for start in range(0, len(changes.messages), _PER_SEND):
             try:
                 self._socket.send(b"".join(changes.messages[start : start + _PER_SEND]))
             except OSError as error:
                 failures += [
-                    Failure(each, error.errno or 0) for each in changes.kernel_objects[start : start + _PER_SEND]
+                    RefusedObject(each, error.errno or 0) for each in changes.kernel_objects[start : start + _PER_SEND]
                 ]
             failures += [
-                Failure(changes.kernel_objects[sequence], number)
+                RefusedObject(changes.kernel_objects[sequence], number)
                 for sequence, number in self._errors()
                 if number not in changes.tolerated and sequence < len(changes.kernel_objects)
             ]

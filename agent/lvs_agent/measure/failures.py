@@ -27,7 +27,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks i
 
 from ..ipvs.table import Forward
 from . import clients
-from .record import Failure
+from .record import FailedRequests
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
@@ -56,7 +56,7 @@ def describe_failure(
     firewall: Sequence[ruleset.Table] | None,
     new: Sequence[Connection],
     age: float = 0.0,
-) -> Failure:
+) -> FailedRequests:
     """Describe requests through the master.
 
     firewall None: it cannot be read. new: the connections since the last look. age: of the requests at this look.
@@ -69,7 +69,7 @@ def describe_failure(
         is_elsewhere = probe.router is not None and probe.router["interface"] != probe.target["interface"]
         network = "a network that passes no ARP between the directors"
         facts = Facts(NO_MASTER, Symptom(), unseen_filter=network, may_be_disconnected=is_elsewhere)
-        return Failure(text, facts, remedy)
+        return FailedRequests(text, facts, remedy)
     # Requests without an entry were dropped before IPVS, unless it has expired. Then they may have gone to any server.
     may_have_expired = age >= ENTRY_LIFETIME and not _list_probed_servers(probe, new)
     facts = _make_facts(probe, result.outcome, result.symptom, result.detail, is_partial=bool(result.served))._replace(
@@ -77,23 +77,23 @@ def describe_failure(
         servers=tuple(_describe_server(probe, server, links) for server in pool.servers),
     )
     if firewall is None:
-        return Failure(text, facts._replace(unseen_filter="the master's firewall, which cannot be read"), remedy)
+        return FailedRequests(text, facts._replace(unseen_filter="the master's firewall, which cannot be read"), remedy)
     if result.served or result.outcome == BAD_RESPONSE:
-        return Failure(text, facts, remedy)
+        return FailedRequests(text, facts, remedy)
     packet = _make_packet(probe)
     if table := ruleset.find_dropping_table(firewall, "input", packet):
         is_closed = bool(ruleset.find_dropping_table(firewall, "input", packet._replace(iif="")))
-        return Failure(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed), OPEN_FIREWALL)
+        return FailedRequests(f"{text}; {table} drops them", facts._replace(is_port_closed=is_closed), OPEN_FIREWALL)
     if not admission.is_admitted(source, admission.describe_admission(firewall, packet)):
         facts = facts._replace(kept_out_by="the master")
     if probe.is_port_guessed and not facts.has_connected:
         text += "; if clients use another port, write it as client_port in the tracked check"
-    return Failure(text, facts, remedy)
+    return FailedRequests(text, facts, remedy)
 
 
 def describe_server_failure(
     probe: Probe, pool: Pool, measurement: Measurement, links: Mapping[str, Link], new: Sequence[Connection]
-) -> Failure:
+) -> FailedRequests:
     """Describe the master's own request to one server. Neither its firewall nor NAT's return path plays a part."""
     source = measurement["source"].partition("/")[0]
     text = _format_failure(measurement["sent"], measurement["served"], source, format_detail(measurement))
@@ -110,10 +110,10 @@ def describe_server_failure(
         tunnels = [server for server in servers if server.forward is Forward.TUN]
         facts = facts._replace(servers=tuple(_describe_server(probe, server, links) for server in tunnels))
     methods = set(map(name_method, servers or pool.servers))
-    return Failure(text, facts, choose_remedy(facts.result, facts.symptom, methods, is_direct=True))
+    return FailedRequests(text, facts, choose_remedy(facts.result, facts.symptom, methods, is_direct=True))
 
 
-def add_failing_server(failure: Failure, measurement: Measurement) -> Failure:
+def add_failing_server(failure: FailedRequests, measurement: Measurement) -> FailedRequests:
     """Name the server that also fails the master's own request, while others serve it. The facts stay."""
     others = measurement["sent"] - measurement["served"] - 1
     more = f", and {others} more failed" if others else ""

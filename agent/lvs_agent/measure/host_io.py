@@ -27,7 +27,7 @@ from ..ipvs.table import Tunnel
 from . import arrivals_io, clients, failures, streaks
 from .messages import Result
 from .plan import describe_pool, plan_probes
-from .record import Answers, Failure, Questions
+from .record import Answers, FailedRequests, Questions
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement, Target
@@ -134,7 +134,7 @@ class Prober:
         return in_one_round or streaks.find_long_streak(after)
 
     def _find_allow_lists(
-        self, failed: dict[str, Failure], pools: Mapping[str, Pool], new: Mapping[str, list[Connection]]
+        self, failed: dict[str, FailedRequests], pools: Mapping[str, Pool], new: Mapping[str, list[Connection]]
     ) -> None:
         """Where the probe sticks to a server without clients, ask one that has some. It may keep directors out too."""
         paths, links = {}, self._read_links()
@@ -171,7 +171,7 @@ class Prober:
         return new
 
 
-def add_other_port(failure: Failure, probe: Probe, firewall: Sequence[FirewallTable] | None) -> Failure:
+def add_other_port(failure: FailedRequests, probe: Probe, firewall: Sequence[FirewallTable] | None) -> FailedRequests:
     """Note if this host has another port open in place of a guessed one, and if most clients try the closed one."""
     if not probe.is_port_guessed:
         return failure

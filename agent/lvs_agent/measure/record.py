@@ -27,7 +27,7 @@ RECOVERY_TIME, UNSEEN_TIME = 14.0, 60.0
 most requests is reported although some pass, and although its VIP moves."""
 
 
-class Failure(NamedTuple):
+class FailedRequests(NamedTuple):
     """Failed requests in words, the facts for their judge, and what repairs them."""
 
     text: str
@@ -53,7 +53,7 @@ class Questions(NamedTuple):
 class Answers(NamedTuple):
     """By the name of the probe."""
 
-    failures: dict[str, Failure]
+    failures: dict[str, FailedRequests]
     stuck_servers: dict[str, str]
     clients: dict[str, Clients]
     """For the watched probes."""
@@ -130,7 +130,7 @@ def note_stuck_server(record: Record, server: str, now: float) -> Record:
     return record._replace(state=state, text=text, due=now + LASTING + 1, stuck_at=now, remedy="")
 
 
-def note_failure(record: Record, failure: Failure, began: float, now: float) -> Record:
+def note_failure(record: Record, failure: FailedRequests, began: float, now: float) -> Record:
     """Return the record after failed requests. began: the time at which they were asked for."""
     record = _continue_failure(note_clients(record, failure.facts.clients, now), began, now)
     if failure.facts.is_partial:

@@ -16,7 +16,7 @@ from ..plan import devices
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ServerStatus
 
     from ..link.state import Address
 
@@ -59,7 +59,7 @@ def script_path(script: model.Script | None) -> str | None:
     return script.argv[0] if script is not None and script.argv else None
 
 
-def weight(now: Server) -> int:
+def weight(now: ServerStatus) -> int:
     """A real server's weight. A failed one is without it in the kernel, which keepalived does not show."""
     weight = read_weight_as_master(now)
     return weight if now["alive"] and weight is not None else now["configured_weight"]

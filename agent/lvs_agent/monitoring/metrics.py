@@ -22,7 +22,7 @@ from .status_parts import read_announced, read_instances, read_services, read_vi
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (
         Check,
-        Server,
+        ServerStatus,
         Service,
         Status,
         Tracked,
@@ -40,7 +40,7 @@ FINDINGS = (
 STATES = ("INIT", "BACKUP", "MASTER", "FAULT")
 Sample = tuple[tuple[str, ...], float]
 """The values of the labels, in the order of the declaration, and the sample's value."""
-_Labelled = Iterator[tuple[tuple[str, ...], Union["Service", "Server"]]]
+_Labelled = Iterator[tuple[tuple[str, ...], Union["Service", "ServerStatus"]]]
 """Virtual or real servers with the values of their labels."""
 
 
@@ -105,7 +105,7 @@ def _child(read: Callable[[Mapping[str, float | None]], float]) -> Callable[[Sta
     return lambda status: (((name,), read(each)) for name, each in status["processes"].items())
 
 
-def _servers(read: Callable[[Server], float | None]) -> Callable[[Status], Iterator[Sample]]:
+def _servers(read: Callable[[ServerStatus], float | None]) -> Callable[[Status], Iterator[Sample]]:
     def samples(status: Status) -> Iterator[Sample]:
         for service in read_services(status):
             for server in service["servers"]:

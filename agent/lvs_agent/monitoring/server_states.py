@@ -14,7 +14,7 @@ from ..failure_kind import NO_CONNECTION
 from ..server_reason import ServerReason
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ServerStatus, Service
 
 
 class Impairment(NamedTuple):
@@ -24,14 +24,14 @@ class Impairment(NamedTuple):
     word: str
 
 
-def is_unreachable(server: Server) -> bool:
+def is_unreachable(server: ServerStatus) -> bool:
     """Return whether a check cannot reach a server, and none passes on the port of its clients."""
     if any(check.get("ok") and is_at_server(server, check) for check in server["checks"]):
         return False
     return any(parse_kind(check["kind"]) in NO_CONNECTION for check in server["checks"] if "kind" in check)
 
 
-def find_impairment(service: Service, server: Server, reasons: Collection[ServerReason]) -> Impairment | None:
+def find_impairment(service: Service, server: ServerStatus, reasons: Collection[ServerReason]) -> Impairment | None:
     """Return what is wrong with a server, or None."""
     if ServerReason.KEPT in reasons:
         return Impairment("server-down", "down, kept")
@@ -52,7 +52,7 @@ def find_impairment(service: Service, server: Server, reasons: Collection[Server
     return impairment
 
 
-def _describe_down(server: Server, reasons: Collection[ServerReason]) -> Impairment:
+def _describe_down(server: ServerStatus, reasons: Collection[ServerReason]) -> Impairment:
     if ServerReason.DRAINED in reasons:
         return Impairment("server-drained", "down, drained")
     if server["checks"] and all(check.get("ok") for check in server["checks"]):

@@ -23,7 +23,7 @@ from ..text import printable
 from .server_states import find_impairment, is_unreachable
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ServerStatus, Service
 
 _MAX_RESULTS = 3
 _EXPLAINED = {
@@ -79,7 +79,7 @@ class _Results:
     def __init__(self) -> None:
         self._first_texts: dict[tuple[str, str], str] = {}
 
-    def read(self, server: Server) -> _Result:
+    def read(self, server: ServerStatus) -> _Result:
         """Return the result of the check that has taken a server out, or else of one that has just failed."""
         failed = [check for check in server["checks"] if check.get("ok") is False]
         if not failed:
@@ -92,7 +92,7 @@ class _Results:
             text = self._first_texts.setdefault((_read_address(server), kind.value), check["text"])
         return _Result(printable(text), suggest_remedy(kind, check.get("status", 0)))
 
-    def summarize(self, service: Service, servers: Iterable[Server]) -> _Result:
+    def summarize(self, service: Service, servers: Iterable[ServerStatus]) -> _Result:
         """Return the results of these servers as the end of a cause, and the remedy for the commonest one."""
         names = _name_servers(service)
         seen_by: dict[_Result, list[str]] = {}
@@ -106,7 +106,7 @@ class _Results:
         return _Result(f": {text}", commonest[0].remedy)
 
 
-def _read_address(server: Server) -> str:
+def _read_address(server: ServerStatus) -> str:
     return server["name"].partition("]")[0].lstrip("[")
 
 
@@ -126,7 +126,7 @@ def _list_faults(service: Service, results: _Results) -> list[tuple[_Fault, str]
     return [(fault, names[server]) for fault, server in faults]
 
 
-def _judge_server(service: Service, server: Server, results: _Results) -> Iterator[_Fault]:
+def _judge_server(service: Service, server: ServerStatus, results: _Results) -> Iterator[_Fault]:
     reasons = read_reasons(server)
     impairment = find_impairment(service, server, reasons)
     if impairment and impairment.code == "server-drained":  # its application may well be stopped
@@ -137,7 +137,7 @@ def _judge_server(service: Service, server: Server, results: _Results) -> Iterat
         yield _Fault("server-flapping", "flapping")
 
 
-def _has_failed_only_once(server: Server) -> bool:
+def _has_failed_only_once(server: ServerStatus) -> bool:
     """Return whether no retry has confirmed a failure yet. One lost packet needs nobody's attention."""
     return all(check.get("failures") == 1 and check["up"] for check in server["checks"] if check.get("ok") is False)
 
@@ -145,7 +145,7 @@ def _has_failed_only_once(server: Server) -> bool:
 def _judge_service(service: Service, results: _Results) -> Iterator[Finding]:
     """List what is wrong with a service as a whole."""
 
-    def report(code: str, state: str, servers: Iterable[Server] = (), effect: str = "") -> Finding:
+    def report(code: str, state: str, servers: Iterable[ServerStatus] = (), effect: str = "") -> Finding:
         seen = results.summarize(service, servers)
         return make_finding(code, service["name"], f"{state}{seen.text}{effect}", seen.remedy)
 
@@ -183,5 +183,5 @@ def _judge_service(service: Service, results: _Results) -> Iterator[Finding]:
         yield report("checks-pending", "the checks have not run yet, and may still take every server out")
 
 
-def _is_unchecked(server: Server) -> bool:
+def _is_unchecked(server: ServerStatus) -> bool:
     return any("ok" not in check and not check["has_run"] for check in server["checks"])

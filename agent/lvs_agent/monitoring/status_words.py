@@ -25,7 +25,7 @@ if TYPE_CHECKING:
         Pool,
         Readiness,
         Request,
-        Server,
+        ServerStatus,
         Service,
         Status,
         Tracked,
@@ -49,7 +49,7 @@ def name_service(service: Pool) -> str:
     return f"{name} ({service['ports']})" if "ports" in service else name
 
 
-def name_server(server: Server) -> str:
+def name_server(server: ServerStatus) -> str:
     """The name of a real server for people, with its address."""
     return f"{server['label']} {server['name']}" if "label" in server else server["name"]
 
@@ -59,7 +59,7 @@ def describe_balancing(service: Pool) -> str:
     return f"{service.get('method', '')} {service.get('scheduler', '')}".strip()
 
 
-def describe_time_in_state(server: Server, word: str) -> str:
+def describe_time_in_state(server: ServerStatus, word: str) -> str:
     """How long a server has been up or down. word: the state beside it, maybe `drained`."""
     if "since_seconds" not in server:
         return ""
@@ -67,7 +67,7 @@ def describe_time_in_state(server: Server, word: str) -> str:
     return text if word == state else f"{state} {text}"
 
 
-def describe_transitions(server: Server) -> str:
+def describe_transitions(server: ServerStatus) -> str:
     """How often a server went up or down. Empty if it never did."""
     count = server.get("transitions")
     if not count:
@@ -76,7 +76,7 @@ def describe_transitions(server: Server) -> str:
     return f"flapping, {text}" if server.get("flapping") else text
 
 
-def describe_last_failure(server: Server) -> str:
+def describe_last_failure(server: ServerStatus) -> str:
     """Why a server last went down. Empty if it never did, or if a check still has that result."""
     failure = server.get("last_failure")
     if failure is None:
@@ -92,7 +92,7 @@ def describe_rise(check: Check) -> str:
     return f"{check['successes']} of {check['rise']} successes" if check.get("successes") else ""
 
 
-def judge_server(service: Service, server: Server, reasons: Collection[ServerReason]) -> State:
+def judge_server(service: Service, server: ServerStatus, reasons: Collection[ServerReason]) -> State:
     """The state of a real server."""
     impairment = find_impairment(service, server, reasons)
     if impairment:
@@ -108,7 +108,7 @@ def judge_server(service: Service, server: Server, reasons: Collection[ServerRea
     return State("up, starting" if ServerReason.SLOW_START in reasons else "up", GOOD)
 
 
-def describe_serving(servers: Collection[Server], where: str = "") -> str:
+def describe_serving(servers: Collection[ServerStatus], where: str = "") -> str:
     """How many servers get clients. That they are up does not say so: they may be drained, or lack the VIP."""
     weighted = [one for one in filter(read_weight_as_master, servers) if ServerReason.STALLED not in read_reasons(one)]
     serving = [server for server in weighted if not _is_failing(server)]
@@ -122,7 +122,7 @@ def describe_serving(servers: Collection[Server], where: str = "") -> str:
     return f"{text}, besides {failing:,} that {'is' if failing == 1 else 'are'} failing" if failing else text
 
 
-def _is_failing(server: Server) -> bool:
+def _is_failing(server: ServerStatus) -> bool:
     """Whether a server is still up, although a check has just failed."""
     return server["alive"] and not server.get("held") and any(check.get("ok") is False for check in server["checks"])
 

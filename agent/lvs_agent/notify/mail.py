@@ -41,7 +41,7 @@ SESSION_TIMEOUT = 60
 
 
 @dataclass(frozen=True)
-class Server:
+class MailServer:
     """A mail server. timeout: seconds for each step; user: '' for no AUTH; ca: '' for the system's certificates."""
 
     host: str
@@ -58,7 +58,7 @@ class Server:
 class Mail:
     """One mail without its date."""
 
-    server: Server
+    server: MailServer
     sender: str
     recipients: tuple[str, ...]
     subject: str
@@ -145,7 +145,7 @@ def deliver(mails: Sequence[tuple[Mail, float]]) -> dict[str, int]:
     return refused
 
 
-def _connect(server: Server) -> smtplib.SMTP:
+def _connect(server: MailServer) -> smtplib.SMTP:
     import smtplib  # noqa: PLC0415 - large, and only needed to send mail
     import ssl  # noqa: PLC0415
 

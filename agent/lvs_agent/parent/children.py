@@ -109,7 +109,7 @@ def kinds(options: Options, planned: Callable[[], Plan | None]) -> tuple[ChildKi
         m.Advertise,
         m.Announce,
         m.Relayed,
-        m.StandbyPrepared,
+        m.SuccessorPrepared,
         m.MayYield,
         m.HandedOver,
         m.TrackedChecks,

@@ -79,7 +79,7 @@ class Parent:
         self.options, self.config, self._reread, self._callbacks = options, config, reread, callbacks
         self.loop = Loop()
         self.children = {kind.name: Child(self.loop, kind, options) for kind in callbacks.kinds}
-        self.server: unix.Server | None = None
+        self.server: unix.Listener | None = None
         self.relay = Relay()
         self._reload_requests = SharedReloads(self.loop, self._reload_on_request)
         self.mastership_requests = RequestsFile(
@@ -190,7 +190,7 @@ class Parent:
         """Open the control socket, and again if it was deleted: status, reload and restart need it."""
         try:
             if self.server is None:
-                self.server = unix.Server(self.loop, self.options.socket_path, self.answer)
+                self.server = unix.Listener(self.loop, self.options.socket_path, self.answer)
                 self.server.admit(self._callbacks.socket_group(self.config.document))
             elif self.server.renew():
                 log.warning("the control socket %s was deleted; creating it again", self.server.path)

@@ -28,14 +28,14 @@ class MasterSocket:
     def __init__(self, loop: Loop, control_path: str, request_status: Callable[..., None]) -> None:
         """request_status: as Statuses.request."""
         self._loop, self._path, self._request_status = loop, control_path + unix.PUBLIC_SUFFIX, request_status
-        self._server: unix.Server | None = None
+        self._server: unix.Listener | None = None
         self._waiting: list[tuple[str, Answer]] = []
         self._asked_at, self._error = -math.inf, ""
 
     def maintain(self) -> None:
         """Open the socket, and again if it was deleted."""
         try:
-            self._server = self._server or unix.Server(self._loop, self._path, self._on_request, is_public=True)
+            self._server = self._server or unix.Listener(self._loop, self._path, self._on_request, is_public=True)
             self._server.renew()
         except OSError as error:
             if str(error) != self._error:
@@ -43,7 +43,7 @@ class MasterSocket:
                 log.error("no socket for is-master at %s: %s", self._path, error)
 
     def close(self, *, unlink: bool) -> None:
-        """As Server.close."""
+        """As Listener.close."""
         if self._server is not None:
             self._server.close(unlink=unlink)
 

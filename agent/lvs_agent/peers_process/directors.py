@@ -28,9 +28,9 @@ from .exchange import Exchange
 from .handover import Cluster, Handover
 from .ledgers import Ledgers
 from .nodes_io import Nodes
-from .planned_standby import PlannedStandby
 from .sharing import Link, Sharing
 from .sharing_io import Kernel
+from .standby_fetch import StandbyFetch
 from .streams import Streams
 from .sync_unicast import SyncUnicast
 
@@ -111,7 +111,7 @@ class Directors:
         self.missing = samples.SyncSampler(loop, host.exchange.connections)
         self.ledgers = Ledgers(loop, send)
         self.drain_polls = DrainPolls(loop, host.streams, send)
-        self.standby = PlannedStandby(loop, host.streams, self._find_answering, send)
+        self.standby = StandbyFetch(loop, host.streams, self._find_answering, send)
         self.conntrack: ConntrackSync | None = None
         self.reach = reach.Reach()
         self.about = wire.About()
@@ -232,7 +232,7 @@ class Directors:
 
     def prepare_takeover(self, message: messages.PrepareTakeover) -> None:
         """A backup is about to take over at an operator's request."""
-        answer, masters = messages.StandbyPrepared(message.number), self.cluster.find_serving(self.loop.now())
+        answer, masters = messages.SuccessorPrepared(message.number), self.cluster.find_serving(self.loop.now())
         self._after_copy(lambda: self.handover.fetch(masters, lambda: self._send(answer)))
 
     def on_taking_over(self) -> None:

@@ -28,7 +28,7 @@ from ..pool import state as pool_state
 from ..pool import weights
 from ..pool.decision import Decision, Decisions, decide
 from ..pool.drain import DrainState
-from ..pool.fail_open import Failure
+from ..pool.fail_open import Gravity
 from ..server_reason import ServerReason
 from ..service_key import ServerKey
 from . import services as plan_paths
@@ -383,12 +383,12 @@ def _service(
     return Service(name, block, services, pool, destinations, real_servers, tuple(paths), leaving=leaving)
 
 
-def _classify_failure(key: CheckKey) -> Failure:
+def _classify_failure(key: CheckKey) -> Gravity:
     if key.check.name in ("FILE_CHECK", "agent_check"):
-        return Failure.SWITCHED_OFF
+        return Gravity.SWITCHED_OFF
     if key.check.name in ("TCP_CHECK", "PING_CHECK", "BFD_CHECK"):
-        return Failure.UNREACHABLE
-    return Failure.BAD_RESPONSE
+        return Gravity.UNREACHABLE
+    return Gravity.BAD_RESPONSE
 
 
 def _load_settings(block: model.VirtualServer) -> weights.LoadSettings | None:

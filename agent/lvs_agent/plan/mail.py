@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..failure_kind import FailureKind
-from ..notify.mail import HOST_PLACEHOLDER, Mail, Server
+from ..notify.mail import HOST_PLACEHOLDER, Mail, MailServer
 from ..pool import events
 from ..vrrp.events import Notice
 
@@ -63,7 +63,7 @@ MAILED_AT_FIRST = ("MISC_CHECK",)
 class MailPlan:
     """The settings for all mails. `faults`, `checks`: whether to mail FAULT, and changes of a check only."""
 
-    server: Server
+    server: MailServer
     router: str
     sender: str
     recipients: tuple[str, ...]
@@ -102,7 +102,7 @@ def plan_mail(document: model.Document) -> MailPlan | None:
     glob = effective.global_defs(document)
     if not glob.notification_email or glob.smtp_server is None:
         return None
-    server = Server(
+    server = MailServer(
         glob.smtp_server.host,
         glob.smtp_server.port or "25",
         glob.smtp_helo_name or HOST_PLACEHOLDER,

@@ -186,7 +186,7 @@ def _build_service(service: Service, *, drained: bool) -> servers.Service:
     )
 
 
-def _notes(service: Service, after: Iterable[servers.Server]) -> Iterable[str]:
+def _notes(service: Service, after: Iterable[servers.ScheduledServer]) -> Iterable[str]:
     if service.services[0].timeout:
         yield "persistence_timeout: the results are for clients whose timeout has expired; others keep their server"
     scheduler, weights = service.services[0].scheduler, {server.weight for server in after} - {0}

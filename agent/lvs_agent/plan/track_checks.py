@@ -15,7 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effe
 from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 
 from ..checks.endpoint import Endpoint
-from ..checks.outcome import StandbySigns
+from ..checks.outcome import ReplicaSigns
 from ..checks.protocols.dns import DnsCheck
 from ..checks.protocols.http import HttpCheck
 from ..checks.protocols.mysql import MysqlCheck
@@ -132,7 +132,7 @@ class TrackCheck:
     rise: int
     fall: int
     init_fail: bool
-    standby_signs: StandbySigns
+    replica_signs: ReplicaSigns
     """The failures by which a condition says that this host is a working standby."""
     patience: Patience = NO_PATIENCE
     places: Places = NO_PLACES
@@ -205,7 +205,7 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
             block.rise or 1,
             block.fall or 1,
             bool(block.init_fail),
-            read_standby_signs(block),
+            read_replica_signs(block),
             make_patience(block.yield_after, track_check.timeout(block)),
             _list_places(block, trackers.get(block.name, ())),
             effective.primary_timeout(block) if block.one_primary else None,
@@ -218,10 +218,10 @@ def plan(document: model.Document) -> dict[str, TrackCheck]:
     }
 
 
-def read_standby_signs(block: model.VrrpTrackCheck | model.VirtualServer) -> StandbySigns:
+def read_replica_signs(block: model.VrrpTrackCheck | model.VirtualServer) -> ReplicaSigns:
     """Return the failures by which a server says that it is a healthy standby."""
     no_row, status = bool(block.no_row_is_standby), block.standby_status or 0
-    return StandbySigns(no_row, status, any_response=bool(block.one_primary) and not (no_row or status))
+    return ReplicaSigns(no_row, status, any_response=bool(block.one_primary) and not (no_row or status))
 
 
 def list_tracked_services(document: model.Document) -> frozenset[str]:

@@ -407,7 +407,7 @@ def _settings(
         garp_lower_prio_delay=float(garp.lower_prio_delay),
         garp_extra=float(extra.interval or 0) if extra is not None else 0.0,
         garp_extra_addresses=plan_garp.select_extra(block, addresses, own, extra) if extra is not None else (),
-        late_stands_by=block.timer_expired_backup is not None and effective.nopreempt(block),
+        steps_down_if_late=block.timer_expired_backup is not None and effective.nopreempt(block),
         other_skew=_other_skew(document, block),
         linked=bool(glob.peers and glob.peer_key),
         syncs_connections=effective.sync_daemon(document) is not None and bool(document.virtual_servers),

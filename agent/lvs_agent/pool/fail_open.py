@@ -8,7 +8,7 @@ import enum
 from collections.abc import Collection, Hashable, Mapping
 
 
-class Failure(enum.IntEnum):
+class Gravity(enum.IntEnum):
     """What a failed check says about its server. A server has the gravest failure of its checks."""
 
     BAD_RESPONSE = enum.auto()
@@ -19,8 +19,8 @@ class Failure(enum.IntEnum):
     """An operator or the server itself has asked for no clients."""
 
 
-def choose_servers(failures: Mapping[Hashable, Failure], *, has_sorry_server: bool) -> Collection[Hashable]:
+def choose_servers(failures: Mapping[Hashable, Gravity], *, has_sorry_server: bool) -> Collection[Hashable]:
     """Return the servers with the mildest failure. A sorry server is better than unreachable ones."""
-    gravest_usable = Failure.BAD_RESPONSE if has_sorry_server else Failure.UNREACHABLE
+    gravest_usable = Gravity.BAD_RESPONSE if has_sorry_server else Gravity.UNREACHABLE
     mildest = min([gravest_usable, *failures.values()])
     return [server for server, failure in failures.items() if failure is mildest]

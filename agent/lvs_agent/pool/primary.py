@@ -51,7 +51,7 @@ class Sighting(NamedTuple):
     weight: 0 if it is drained. Of several successors, the heaviest is elected.
     is_equal, is_read_only, lineage: as in `Outcome`.
     is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
-    is_standby: its last attempt got the response of a healthy standby.
+    says_replica: its last attempt got the response of a healthy standby.
     is_overdue: its host is much slower than usual. is_hanging: any check has waited far longer still.
     is_busy: it accepts connections, but responds too late.
     """
@@ -63,7 +63,7 @@ class Sighting(NamedTuple):
     is_read_only: bool = False
     lineage: Lineage | None = None
     is_retrying: bool = False
-    is_standby: bool = False
+    says_replica: bool = False
     is_overdue: bool = False
     is_hanging: bool = False
     is_busy: bool = False
@@ -76,7 +76,7 @@ class Sighting(NamedTuple):
     @property
     def is_replica(self) -> bool:
         """Whether it follows another server, also if it accepts writes."""
-        return (self.is_standby and self.role is Role.DENIES) or bool(self.lineage and self.lineage.sources)
+        return (self.says_replica and self.role is Role.DENIES) or bool(self.lineage and self.lineage.sources)
 
 
 class History(NamedTuple):
@@ -314,7 +314,7 @@ def _update_stale(election: Election, rivals: frozenset[str], sightings: Mapping
     """Return the record with the servers that are stale now."""
     record = election.record
     for name, one in sightings.items():
-        if name == record.primary or has_caught_up(one.lineage, is_standby=one.is_replica):
+        if name == record.primary or has_caught_up(one.lineage, says_replica=one.is_replica):
             record = record._replace(stale=record.stale - {name})
         elif election.primary and _has_missed_writes(election, name, is_rival=name in rivals):
             record = mark_stale(record, name, one.lineage)
@@ -376,7 +376,7 @@ def _choose_first(election: Election, able: list[str], sightings: Mapping[str, S
     best = sightings[able[0]]
     if not election.record.primary and best.lineage is not None and best.lineage.hides_sources and not best.is_equal:
         earlier = (one for one in sightings.values() if one.weight > best.weight)
-        return "" if any(one.role is not Role.CLAIMS and not one.is_standby for one in earlier) else able[0]
+        return "" if any(one.role is not Role.CLAIMS and not one.says_replica for one in earlier) else able[0]
     return able[0]
 
 
@@ -394,5 +394,5 @@ def _may_replace(election: Election, own: Sighting, name: str, other: Sighting) 
         # counts only for a server that the file prefers anyway.
         is_failing = own.is_retrying or own.is_hanging or (own.is_overdue and other.weight > own.weight)
         is_fresh = history.is_promoted and present.passed_at < history.since + RIVALRY_TIME
-        return own.is_standby or (is_failing and is_fresh)
+        return own.says_replica or (is_failing and is_fresh)
     return own.role is Role.SILENT or (own.role is Role.NOT_ASKED and election.standings[name] is not Standing.EQUAL)

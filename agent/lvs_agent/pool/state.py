@@ -102,7 +102,7 @@ class Pool:
     failover_threshold: int | None = None
     """The percentage of failed primary servers at which the backup servers take over; None: there are none."""
     floor_percent: int = 0
-    classify_failure: Callable[[Any], fail_open.Failure] | None = None
+    classify_failure: Callable[[Any], fail_open.Gravity] | None = None
     """Only with fail_open: takes the key of a failed check."""
     has_relative_weights: bool = False
     """Whether the scheduler goes only by the ratios of the weights."""
@@ -412,7 +412,7 @@ class _Update:
         best = max(up, key=lambda server: (server.key == self.primary, server.full_weight), default=None)
         return "" if best is None else best.key
 
-    def _list_failures(self, classify: Callable[[Any], fail_open.Failure]) -> dict[Hashable, fail_open.Failure]:
+    def _list_failures(self, classify: Callable[[Any], fail_open.Gravity]) -> dict[Hashable, fail_open.Gravity]:
         """Return the failure of each primary server that could take clients; nothing if a healthy server does."""
         failures = {}
         for server in self.pool.servers:

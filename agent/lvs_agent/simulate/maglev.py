@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from math import gcd
 
-from .servers import WORD, Client, Server, Service
+from .servers import WORD, Client, ScheduledServer, Service
 
 SLOTS = 4093
 WEIGHT_BITS = 6
@@ -23,7 +23,7 @@ _PLACE, _STRIDE = 2654435761, 2654446892
 _LONG = 0xFFFFFFFFFFFFFFFF
 
 
-def choose(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
+def choose(servers: Sequence[ScheduledServer], clients: Sequence[Client], service: Service) -> list[str | None]:
     """The server of each client; None if the client is refused."""
     if len(servers) > SLOTS or not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
@@ -47,9 +47,9 @@ def _fall_back(names: Sequence[str | None], number: int, first: int) -> str | No
     return next(filter(None, (names[_hash(each, _PLACE) % SLOTS] for each in further)), None)
 
 
-def table(servers: Sequence[Server]) -> list[Server]:
+def table(servers: Sequence[ScheduledServer]) -> list[ScheduledServer]:
     """The server of each slot. Drained servers keep their slots by their last weights, not all of which may be 0."""
-    slots: list[Server | None] = [None] * SLOTS
+    slots: list[ScheduledServer | None] = [None] * SLOTS
     shares = turns([server.last_weight for server in servers])
     places = [_hash((server.address + server.port) & WORD, _PLACE) % SLOTS for server in servers]
     strides = [_hash((server.address + server.port) & WORD, _STRIDE) % (SLOTS - 1) + 1 for server in servers]

@@ -14,9 +14,9 @@ from functools import lru_cache
 from typing import Callable, NamedTuple, Optional
 
 from . import maglev, schedulers
-from .servers import Client, Server, Service
+from .servers import Client, ScheduledServer, Service
 
-Scheduler = Callable[[Sequence[Server], Sequence[Client], Service], list[Optional[str]]]
+Scheduler = Callable[[Sequence[ScheduledServer], Sequence[Client], Service], list[Optional[str]]]
 
 SCHEDULERS: dict[str, Scheduler] = {
     "mh": maglev.choose,
@@ -46,7 +46,7 @@ class Outcome(NamedTuple):
 class Table(NamedTuple):
     """One virtual service at one time."""
 
-    servers: Sequence[Server]
+    servers: Sequence[ScheduledServer]
     service: Service = Service()
 
 

@@ -22,17 +22,17 @@ from itertools import cycle, islice
 from math import gcd, lcm
 from typing import TYPE_CHECKING, Callable
 
-from .servers import WORD, Client, Server, Service
+from .servers import WORD, Client, ScheduledServer, Service
 
 if TYPE_CHECKING:
-    from .servers import Client, Server, Service
+    from .servers import Client, ScheduledServer, Service
 
 BUCKETS = 256
 _RATIO = 0x61C88647
 """The kernel's multiplier for hashing 32-bit numbers (since Linux 4.7)."""
 
 
-def source(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
+def source(servers: Sequence[ScheduledServer], clients: Sequence[Client], service: Service) -> list[str | None]:
     """sh: the server of each client by its source address; None if the client is refused."""
     if not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
@@ -40,13 +40,13 @@ def source(servers: Sequence[Server], clients: Sequence[Client], service: Servic
     return [_pick(buckets, _bucket(each.address + each.port * service.port), service.fallback) for each in clients]
 
 
-def _pick(buckets: Sequence[Server], first: int, fallback: bool) -> str | None:
+def _pick(buckets: Sequence[ScheduledServer], first: int, fallback: bool) -> str | None:
     """The server for a bucket. With fallback the search continues from twice the bucket's number."""
     places = [first, *((2 * first + step) % BUCKETS for step in range(BUCKETS))] if fallback else [first]
     return next((buckets[place].name for place in places if buckets[place].weight > 0), None)
 
 
-def destination(servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
+def destination(servers: Sequence[ScheduledServer], clients: Sequence[Client], service: Service) -> list[str | None]:
     """dh: the server of each client by its destination address. Weights have no effect, but 0 refuses clients."""
     if not servers:
         return [None] * len(clients)
@@ -56,9 +56,9 @@ def destination(servers: Sequence[Server], clients: Sequence[Client], service: S
     return [names[_bucket(client.destination) % len(names)] for client in clients]
 
 
-def assign_buckets(servers: Sequence[Server]) -> list[Server]:
+def assign_buckets(servers: Sequence[ScheduledServer]) -> list[ScheduledServer]:
     """The server of each bucket for sh: in turn each server gets as many buckets as its weight, at least one."""
-    buckets: list[Server] = []
+    buckets: list[ScheduledServer] = []
     while len(buckets) < BUCKETS:
         for server in servers:
             buckets += [server] * min(max(1, server.weight), BUCKETS)
@@ -94,7 +94,9 @@ def _idle_first(count: int, part: int, active: bool) -> int:
     return _delay(count, part, active) if count and active else 0
 
 
-def _choose(load: Load, servers: Sequence[Server], clients: Sequence[Client], service: Service) -> list[str | None]:
+def _choose(
+    load: Load, servers: Sequence[ScheduledServer], clients: Sequence[Client], service: Service
+) -> list[str | None]:
     able = [server for server in servers if server.weight > 0]
     if not able:
         return [None] * len(clients)
@@ -120,20 +122,22 @@ idle = partial(_choose, _idle_first)
 """The same for nq."""
 
 
-def round_robin(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> list[str | None]:
+def round_robin(servers: Sequence[ScheduledServer], clients: Sequence[Client], _service: Service) -> list[str | None]:
     """rr: the server of each client; None if the client is refused."""
     names = [server.name for server in servers if server.weight > 0]
     return list(islice(cycle(names), len(clients))) if names else [None] * len(clients)
 
 
-def weighted_round_robin(servers: Sequence[Server], clients: Sequence[Client], _service: Service) -> list[str | None]:
+def weighted_round_robin(
+    servers: Sequence[ScheduledServer], clients: Sequence[Client], _service: Service
+) -> list[str | None]:
     """wrr: the server of each client; None if the client is refused."""
     if not any(server.weight > 0 for server in servers):
         return [None] * len(clients)
     return list(islice(_rounds(servers), len(clients)))
 
 
-def _rounds(servers: Sequence[Server]) -> Iterator[str]:
+def _rounds(servers: Sequence[ScheduledServer]) -> Iterator[str]:
     """In each round the servers whose weight reaches a threshold get one connection. The threshold falls from the
     largest weight by the weights' greatest common divisor, and then starts at the top again.
     """
@@ -147,7 +151,7 @@ def _rounds(servers: Sequence[Server]) -> Iterator[str]:
             current_weight = top
 
 
-def _first_current_weight(servers: Sequence[Server]) -> int:
+def _first_current_weight(servers: Sequence[ScheduledServer]) -> int:
     """The threshold after the servers were added to the table one by one, the last in the list first."""
     current_weight = divisor = greatest = 0
     for server in reversed(servers):

@@ -16,7 +16,7 @@ WORD = 0xFFFFFFFF
 """The hashing schedulers use 32-bit numbers."""
 
 
-class Server(NamedTuple):
+class ScheduledServer(NamedTuple):
     """One real server. address: folded to 32 bits. weight: with 0 it gets no new connections. last_weight: the last one
     above 0, which mh continues to use.
     """
@@ -72,14 +72,14 @@ def folded(number: int) -> int:
     return (number >> 96 ^ number >> 64 ^ number >> 32 ^ number) & WORD
 
 
-def update_list(current: Sequence[Server], desired: Iterable[DesiredServer]) -> tuple[Server, ...]:
+def update_list(current: Sequence[ScheduledServer], desired: Iterable[DesiredServer]) -> tuple[ScheduledServer, ...]:
     """The kernel's list after it is changed to these servers one by one: existing ones keep their positions, new ones
     are inserted at the front, others are removed.
     """
     by_endpoint: dict[tuple[int, int], DesiredServer] = {(each.address, each.port): each for each in desired}
     existing = {(each.address, each.port) for each in current}
-    new = [Server(*each, each.weight) for key, each in by_endpoint.items() if key not in existing]
-    stay: list[Server] = []
+    new = [ScheduledServer(*each, each.weight) for key, each in by_endpoint.items() if key not in existing]
+    stay: list[ScheduledServer] = []
     for server in current:
         now = by_endpoint.get((server.address, server.port))
         if now is not None:

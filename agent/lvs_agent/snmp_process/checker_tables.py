@@ -60,7 +60,7 @@ class Real(NamedTuple):
 
     virtual: Virtual
     block: model.RealServer | None
-    status: status_types.Server
+    status: status_types.ServerStatus
 
     @property
     def method(self) -> model.Forwarding:
@@ -361,7 +361,7 @@ def real_servers(virtual: Virtual) -> list[Real]:
     sorry = virtual.status["sorry_server"]
     if not sorry:
         return servers
-    status: status_types.Server = {
+    status: status_types.ServerStatus = {
         "name": sorry["name"],
         "alive": sorry["in"],
         "held": False,

@@ -269,8 +269,8 @@ class Tracker:
                 key.condition,
                 _add_address(key, outcome) if outcome is attempted else outcome.text,
                 success=outcome.ok,
-                unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.STANDBY,
-                is_standby=self._plans[key.service].standby_signs.match(outcome),
+                unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.REPLICA,
+                says_replica=self._plans[key.service].replica_signs.match(outcome),
                 is_refusal=outcome.kind is FailureKind.REFUSED,
                 role=key.condition.read_role(outcome.kind),
                 outcome=outcome,
@@ -402,7 +402,7 @@ def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, t
 def _add_address(key: CheckKey, outcome: Outcome) -> str:
     """Return the outcome's text; for a failure also what was asked, which the file often does not show."""
     endpoint: Endpoint | None = getattr(key.condition.check, "endpoint", None)
-    if outcome.ok or endpoint is None or outcome.kind is FailureKind.STANDBY:
+    if outcome.ok or endpoint is None or outcome.kind is FailureKind.REPLICA:
         return outcome.text
     address = endpoint.address if key.address == LOCAL_ADDRESS else key.address
     return f"{outcome.text} (asked {format_endpoint(address, endpoint.port) if endpoint.port else address})"

@@ -33,7 +33,7 @@ class Result(NamedTuple):
     """The state of one condition. answered: when it last had a result, in monotonic seconds.
 
     unchecked: the last failure says nothing about what the condition asks, as after a refused login.
-    is_stale: the last attempt could not be made. is_standby: the last failure is the response of a standby.
+    is_stale: the last attempt could not be made. says_replica: the last failure is the response of a standby.
     """
 
     score: track.Hysteresis
@@ -43,7 +43,7 @@ class Result(NamedTuple):
     failures: Failures
     unchecked: bool = False
     is_stale: bool = False
-    is_standby: bool = False
+    says_replica: bool = False
     role: Role = Role.UNKNOWN
     """What the last failure says of the role."""
     success: Outcome | None = None
@@ -106,7 +106,7 @@ class Verdicts:
         *,
         success: bool,
         unchecked: bool = False,
-        is_standby: bool = False,
+        says_replica: bool = False,
         is_refusal: bool = False,
         role: Role = Role.DENIES,
         outcome: Outcome = PLAIN_SUCCESS,
@@ -144,12 +144,12 @@ class Verdicts:
             grade,
             failures,
             unchecked,
-            is_standby=is_standby or (success and before.is_standby and not score.up),
+            says_replica=says_replica or (success and before.says_replica and not score.up),
             role=before.role if success else role,
             success=outcome if success else before.success,
             lineage=outcome.lineage or (before.lineage if score.up and not success else None),
             kind=before.kind if success else outcome.kind,
-            remedy="" if outcome.ok or is_standby else suggest_remedy(outcome.kind, outcome.status),
+            remedy="" if outcome.ok or says_replica else suggest_remedy(outcome.kind, outcome.status),
         )
         verdicts = [self._results[name, each].score.verdict for each in self._plans[name].conditions]
         if False in verdicts or None not in verdicts:
@@ -184,7 +184,7 @@ class Verdicts:
         """Note an attempt that this host could not make. It says nothing about the service, so the verdict stays."""
         before = self._results.get((name, condition))
         if before is not None:
-            self._results[name, condition] = before._replace(text=text, is_stale=True, is_standby=False)
+            self._results[name, condition] = before._replace(text=text, is_stale=True, says_replica=False)
 
     def record_rest(self, name: str, condition: Condition, now: float) -> None:
         """Note that a condition rests with its port open. A success lasts, or the rest would come off yield_after."""
@@ -265,12 +265,12 @@ class Verdicts:
 
     def list_standbys(self) -> frozenset[str]:
         """The checks that are down only by the answer of a standby: no_row_is_standby, standby_status."""
-        return frozenset(name for name in self._plans if self._is_standby(name))
+        return frozenset(name for name in self._plans if self._says_replica(name))
 
-    def _is_standby(self, name: str) -> bool:
+    def _says_replica(self, name: str) -> bool:
         results = (self._results[name, each] for each in self._plans[name].conditions)
         failures = [result for result in results if not result.score.verdict]
-        return bool(failures) and all(result.is_standby for result in failures)
+        return bool(failures) and all(result.says_replica for result in failures)
 
     def list_roles(self) -> dict[str, TrackedRole]:
         """Return the role that each check with one_primary and a verdict has found."""
@@ -290,7 +290,7 @@ class Verdicts:
                     passed_at,
                     is_equal=self._plans[name].has_same_data or any(one.is_equal for one in successes),
                     is_read_only=any(one.is_read_only for one in successes),
-                    is_standby=self._is_standby(name),
+                    says_replica=self._says_replica(name),
                     lineage=next((result.lineage for result in results if result.lineage is not None), None),
                 )
         return roles

@@ -13,8 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Callable
 
-from .events import Event, PlannedEnd, PlannedStandBy, PlannedTakeOver
-from .planned import BRIEF, INSISTING, STANDBY, TAKEOVER
+from .events import Event, PlannedEnd, PlannedTakeOver, PlannedYield
+from .planned import BRIEF, INSISTING, LOWEST_PRIORITY, TAKEOVER
 from .reasons import Decision, Decline, Offer, Reason
 from .router import Router, State
 
@@ -94,12 +94,12 @@ def step(timers: Timers, view: View, now: float) -> Step:
 def _make_full_offer(decision: Decision) -> Event:
     """A master that would decline such an offer itself lets the backups decline it, also one that has just started."""
     if decision.offer is Offer.INSISTENT:
-        return PlannedStandBy(notice=INSISTING)
-    return PlannedStandBy(notice=0 if decision.declines is Decline.NONE else STANDBY)
+        return PlannedYield(notice=INSISTING)
+    return PlannedYield(notice=0 if decision.declines is Decline.NONE else LOWEST_PRIORITY)
 
 
 def _is_lowered(decision: Decision) -> bool:
-    return (decision.planned or decision.own) == STANDBY and bool(decision.reasons)
+    return (decision.planned or decision.own) == LOWEST_PRIORITY and bool(decision.reasons)
 
 
 def _find_phase(routers: Sequence[Router]) -> Phase:
@@ -117,7 +117,7 @@ def _find_aim(view: View) -> Aim:
         return Aim.OFFER
     if view.claims and Reason.SERVES_MORE in view.decision.reasons and not _is_lowered(view.decision):
         return Aim.CLAIM
-    if view.declined > view.decision.declines and not view.decision.reasons and view.decision.own > STANDBY:
+    if view.declined > view.decision.declines and not view.decision.reasons and view.decision.own > LOWEST_PRIORITY:
         return Aim.CLAIM
     return Aim.ELECT
 
@@ -130,8 +130,8 @@ def _align_priority(phase: Phase, view: View) -> tuple[Event, ...]:
         return () if is_aligned and not view.at_once else (PlannedTakeOver(),)
     if is_aligned:
         return ()
-    if wanted == STANDBY:
-        return (PlannedStandBy(offers=False),)
+    if wanted == LOWEST_PRIORITY:
+        return (PlannedYield(offers=False),)
     if phase is Phase.OFFERING and _is_lowered(view.decision):
         return ()
     if view.at_once and not view.decision.reasons:
@@ -169,7 +169,7 @@ def _offer(timers: Timers, view: View, now: float) -> Step:
     if now < due:
         return Timers(timers.asked_at, due, kind, wake_at=min(due, timers.asked_at)), ()
     after = Timers(timers.asked_at, now + OFFER_INTERVAL, kind, wake_at=now + POLL_INTERVAL)
-    return after, (PlannedStandBy(is_brief=True) if kind is Offer.BRIEF else _make_full_offer(view.decision),)
+    return after, (PlannedYield(is_brief=True) if kind is Offer.BRIEF else _make_full_offer(view.decision),)
 
 
 def _await_end(timers: Timers, view: View, now: float) -> Step:

@@ -90,7 +90,7 @@ class TakeOver:
 
 
 @dataclass(frozen=True)
-class StandBy:
+class StepDown:
     """Become BACKUP now, without an advert of priority 0: another member of the sync group is no longer MASTER."""
 
 
@@ -105,8 +105,8 @@ class PlannedTakeOver:
 
 
 @dataclass(frozen=True)
-class PlannedStandBy:
-    """Operator request: give the mastership to another router and use the lowest priority until PlannedEnd.
+class PlannedYield:
+    """For a standby or a fault: give the mastership to another router, and use the lowest priority until PlannedEnd.
 
     `offers`: False for a master that has just found no successor, and only takes that priority.
     `is_brief`: the offer ends before a backup with the lowest priority would take it, and changes no priority.
@@ -146,9 +146,9 @@ Event = Union[
     ConfigChanged,
     Paused,
     TakeOver,
-    StandBy,
+    StepDown,
     PlannedTakeOver,
-    PlannedStandBy,
+    PlannedYield,
     PlannedEnd,
 ]
 EVENTS: tuple[type[Event], ...] = Event.__args__  # type: ignore[attr-defined]

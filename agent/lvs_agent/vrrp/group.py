@@ -26,10 +26,10 @@ from .events import (
     Notice,
     Notify,
     PlannedEnd,
-    PlannedStandBy,
     PlannedTakeOver,
-    StandBy,
+    PlannedYield,
     Startup,
+    StepDown,
     TakeOver,
     TimerExpired,
     WantMaster,
@@ -64,7 +64,7 @@ def find_common_state(members: Members) -> State | None:
 def step(members: Members, name: str, event: Event | Regrouped, now: float) -> tuple[dict[str, Router], MemberEffects]:
     """Apply `event` to the member `name`, and its consequences to the others; return (member, effect) in order."""
     progress = _Progress(members)
-    if isinstance(event, (PlannedTakeOver, PlannedStandBy, PlannedEnd)):  # a request to one member applies to all
+    if isinstance(event, (PlannedTakeOver, PlannedYield, PlannedEnd)):  # a request to one member applies to all
         progress.each(members, event, now)
         _follow_master(progress, members, now)
         return progress.members, tuple(progress.effects)
@@ -87,7 +87,7 @@ def step(members: Members, name: str, event: Event | Regrouped, now: float) -> t
         if all(progress.ready(other) for other in others):
             progress.each(members, TakeOver(), now)
     elif before is State.MASTER and after is State.BACKUP:
-        progress.each(others, StandBy(), now)
+        progress.each(others, StepDown(), now)
     elif isinstance(event, AdvertReceived):
         _announce_again(progress, others, effects)
         if after is State.BACKUP and event.priority and progress.members[name].deadline != members[name].deadline:
@@ -180,7 +180,7 @@ def _follow_backup(progress: _Progress, others: Iterable[str], now: float) -> No
     for name in others:
         router = progress.members[name]
         if router.state is State.MASTER and router.farewells is None:
-            progress.apply_event(name, StandBy(), now)
+            progress.apply_event(name, StepDown(), now)
 
 
 def _announce_again(progress: _Progress, others: Iterable[str], effects: Iterable[Effect]) -> None:

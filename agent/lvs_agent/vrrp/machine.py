@@ -35,8 +35,8 @@ from .events import (
     SendAdvert,
     SetAddresses,
     Shutdown,
-    StandBy,
     Startup,
+    StepDown,
     TakeOver,
     TimerExpired,
     WantMaster,
@@ -227,7 +227,7 @@ def _backup_take_over(router: Router, _event: TakeOver, now: float) -> Step:
     return _take_over(router, now, "sync group" if router.settings.sync else "asked to take over")
 
 
-def _backup_stand_by(router: Router, _event: StandBy, _now: float) -> Step:
+def _backup_step_down(router: Router, _event: StepDown, _now: float) -> Step:
     return replace(router, wants_master=False), ()
 
 
@@ -259,7 +259,7 @@ def _master_timer(router: Router, _event: TimerExpired, now: float) -> Step:
 
 def _blocked_too_long(router: Router, now: float) -> bool:
     """timer_expired_backup: whether this MASTER has to step down after a silence."""
-    return router.settings.late_stands_by and _was_silent(router, now - router.settings.other_skew)
+    return router.settings.steps_down_if_late and _was_silent(router, now - router.settings.other_skew)
 
 
 def _was_silent(router: Router, now: float) -> bool:
@@ -378,7 +378,7 @@ def _periodic(due: float | None, old: float, new: float, now: float) -> float | 
     return now + new if new else None
 
 
-def _master_stand_by(router: Router, _event: StandBy, now: float) -> Step:
+def _master_step_down(router: Router, _event: StepDown, now: float) -> Step:
     return _backup(router, now, "sync group"), _left(router, Notice.BACKUP)
 
 
@@ -430,7 +430,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.INIT, ConfigChanged): _inactive_config,
     (State.INIT, Paused): _ignore,
     (State.INIT, TakeOver): _ignore,
-    (State.INIT, StandBy): _ignore,
+    (State.INIT, StepDown): _ignore,
     (State.BACKUP, Startup): _ignore,
     (State.BACKUP, Resume): _ignore,
     (State.BACKUP, Shutdown): _shutdown,
@@ -442,7 +442,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.BACKUP, ConfigChanged): _backup_config,
     (State.BACKUP, Paused): _backup_paused,
     (State.BACKUP, TakeOver): _backup_take_over,
-    (State.BACKUP, StandBy): _backup_stand_by,
+    (State.BACKUP, StepDown): _backup_step_down,
     (State.MASTER, Startup): _ignore,
     (State.MASTER, Resume): _ignore,
     (State.MASTER, Shutdown): _master_shutdown,
@@ -454,7 +454,7 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.MASTER, ConfigChanged): _master_config,
     (State.MASTER, Paused): _ignore,  # its late timer tells it more
     (State.MASTER, TakeOver): _ignore,
-    (State.MASTER, StandBy): _master_stand_by,
+    (State.MASTER, StepDown): _master_step_down,
     (State.FAULT, Startup): _ignore,
     (State.FAULT, Resume): _ignore,
     (State.FAULT, Shutdown): _shutdown,
@@ -466,6 +466,6 @@ TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] 
     (State.FAULT, ConfigChanged): _inactive_config,
     (State.FAULT, Paused): _ignore,
     (State.FAULT, TakeOver): _ignore,
-    (State.FAULT, StandBy): _ignore,
+    (State.FAULT, StepDown): _ignore,
     **planned.TABLE,
 }

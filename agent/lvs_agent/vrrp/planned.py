@@ -3,7 +3,7 @@
 """Switches the mastership on an operator's request, make before break, using only normal adverts. Pure.
 
 Takeover: the backup sets and announces the addresses while the master still has them, and only then sends adverts with
-priority 254, at which any master yields. Standby: the master sends priority 0, after which any backup takes over within
+priority 254, at which any master yields. Yield: the master sends priority 0, after which any backup takes over within
 its skew time, even with nopreempt. It keeps the addresses until the new master's first advert; if there is none it
 stays MASTER. Both last until PlannedEnd; then the file's priority applies again. Not possible for the address owner,
 whose addresses are this host's own.
@@ -26,8 +26,8 @@ from .events import (
     Notice,
     Notify,
     PlannedEnd,
-    PlannedStandBy,
     PlannedTakeOver,
+    PlannedYield,
     SendAdvert,
     SetAddresses,
 )
@@ -35,10 +35,10 @@ from .router import OWNER, Router, State, active_down_interval, replace, skew_ti
 
 Step = tuple[Router, Effects]
 
-TAKEOVER, STANDBY = 254, 1
-"""The priorities after a takeover and during a standby: the highest and lowest possible ones."""
-INSISTING = STANDBY + 1
-"""The priority of the advert before an insistent offer. A failing backup declines only after an advert with STANDBY."""
+TAKEOVER, LOWEST_PRIORITY = 254, 1
+"""The priorities after a takeover and after a yield: the highest and lowest possible ones."""
+INSISTING = LOWEST_PRIORITY + 1
+"""The priority of the advert before an insistent offer. A failing backup declines only after a lower one."""
 ANNOUNCE_LEAD = 0.02
 """Seconds between our announcements and the advert at which the old master yields, so that packets on their way to it
 still arrive."""
@@ -119,14 +119,14 @@ def _master_take_over(router: Router, _event: PlannedTakeOver, now: float) -> St
     return raised, (SendAdvert(TAKEOVER),)
 
 
-# Standby
+# Yield
 
 
-def _master_stand_by(router: Router, event: PlannedStandBy, now: float) -> Step:
+def _master_yield(router: Router, event: PlannedYield, now: float) -> Step:
     router = replace(router, offer_reason=event.reason)
     if event.is_brief:
         return replace(router, farewells=BRIEF, deadline=now + BRIEF_SHARE * skew_time(router)), (SendAdvert(0),)
-    router = replace(router, planned=STANDBY, priority=STANDBY)
+    router = replace(router, planned=LOWEST_PRIORITY, priority=LOWEST_PRIORITY)
     is_offered = router.farewells not in (None, BRIEF) and event.notice <= router.offer_notice
     if not event.offers or router.let_go_at is not None or is_offered:
         return router, ()
@@ -144,7 +144,7 @@ def _send_farewell(router: Router, number: int, now: float) -> Step:
 
 def resign(router: Router) -> Effects:
     """Return the last adverts of a master that leaves in any case. The last resort insists, or backups might wait."""
-    is_last_resort = router.priority == STANDBY and router.settings.priority != STANDBY
+    is_last_resort = router.priority == LOWEST_PRIORITY and router.settings.priority != LOWEST_PRIORITY
     return (SendAdvert(INSISTING), SendAdvert(0)) if is_last_resort else (SendAdvert(0),)
 
 
@@ -161,7 +161,7 @@ def yielding_advert(router: Router, event: AdvertReceived, now: float) -> Router
     """Handle an advert at a yielding master: any but one with priority 0 comes from the new master."""
     if event.priority == 0 or router.let_go_at is not None:
         return router
-    if router.farewells == BRIEF and event.priority == STANDBY:
+    if router.farewells == BRIEF and event.priority == LOWEST_PRIORITY:
         return router
     return replace(_stop_announcing(router), let_go_at=now + LINGER_TIME, deadline=None)
 
@@ -192,8 +192,8 @@ def _end_offer(router: Router, now: float) -> Step:
     return stays, (SendAdvert(stays.priority), Announce(settings.addresses, 1))
 
 
-def _backup_stand_by(router: Router, _event: PlannedStandBy, _now: float) -> Step:
-    return _with_priority(router, STANDBY, STANDBY), ()
+def _backup_yield(router: Router, _event: PlannedYield, _now: float) -> Step:
+    return _with_priority(router, LOWEST_PRIORITY, LOWEST_PRIORITY), ()
 
 
 def _with_priority(router: Router, priority: int, planned: int | None) -> Router:
@@ -204,8 +204,8 @@ def _with_priority(router: Router, priority: int, planned: int | None) -> Router
     return replace(after, deadline=router.deadline + active_down_interval(after) - active_down_interval(router))
 
 
-def _inactive_stand_by(router: Router, _event: PlannedStandBy, _now: float) -> Step:
-    return replace(router, priority=STANDBY, planned=STANDBY), ()
+def _inactive_yield(router: Router, _event: PlannedYield, _now: float) -> Step:
+    return replace(router, priority=LOWEST_PRIORITY, planned=LOWEST_PRIORITY), ()
 
 
 # The end of a request
@@ -246,15 +246,15 @@ def _master_end(router: Router, event: PlannedEnd, now: float) -> Step:
 
 TABLE: Mapping[tuple[State, type[Event]], Callable[[Router, Any, float], Step]] = {
     (State.INIT, PlannedTakeOver): _inactive_take_over,
-    (State.INIT, PlannedStandBy): _inactive_stand_by,
+    (State.INIT, PlannedYield): _inactive_yield,
     (State.INIT, PlannedEnd): _inactive_end,
     (State.BACKUP, PlannedTakeOver): _backup_take_over,
-    (State.BACKUP, PlannedStandBy): _backup_stand_by,
+    (State.BACKUP, PlannedYield): _backup_yield,
     (State.BACKUP, PlannedEnd): _backup_end,
     (State.MASTER, PlannedTakeOver): _master_take_over,
-    (State.MASTER, PlannedStandBy): _master_stand_by,
+    (State.MASTER, PlannedYield): _master_yield,
     (State.MASTER, PlannedEnd): _master_end,
     (State.FAULT, PlannedTakeOver): _inactive_take_over,
-    (State.FAULT, PlannedStandBy): _inactive_stand_by,
+    (State.FAULT, PlannedYield): _inactive_yield,
     (State.FAULT, PlannedEnd): _inactive_end,
 }

@@ -138,7 +138,7 @@ def follow(before: Host, view: View, now: float) -> Host:
     """Return the state after this view."""
     role = view.role
     claims = role.role is Role.CLAIMS
-    is_replica = role.is_standby or bool(role.lineage and role.lineage.sources)
+    is_replica = role.says_replica or bool(role.lineage and role.lineage.sources)
     had_claimed = before.witness is not None and before.witness.claims and before.is_replica is is_replica
     since = before.since if claims and had_claimed and not view.is_master else now
     was_promoted = before.is_replica or (before.witness is not None and before.witness.is_promoted)
@@ -173,7 +173,7 @@ def follow(before: Host, view: View, now: float) -> Host:
         alone_since=None if is_heard_by_all else before.alone_since or record.position,
     )
     is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
-    if has_caught_up(role.lineage, is_standby=is_replica) or (record.primary == HERE and is_latest):
+    if has_caught_up(role.lineage, says_replica=is_replica) or (record.primary == HERE and is_latest):
         record = record._replace(stale=frozenset())
     elif _has_missed_writes(host, witness, view.master_heard_at):
         record = mark_stale(record, HERE, role.lineage)

@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from .fitness import Fitness
-from .planned import STANDBY, TAKEOVER
+from .planned import LOWEST_PRIORITY, TAKEOVER
 
 MAX_LEASE = TAKEOVER - 1
 """The highest priority by a lease, so that an operator's takeover wins."""
@@ -113,7 +113,7 @@ class Rule:
 
     text: str
     """For the status, unless the detector gives its own."""
-    limit: int = STANDBY
+    limit: int = LOWEST_PRIORITY
     """The highest priority."""
     overrides: bool = False
     """It raises the priority, and the reasons after it do not count."""
@@ -157,11 +157,14 @@ RULES: Mapping[Reason, Rule] = {
     ),
     Reason.ACQUIRE_FAILED: Rule("acquire has failed", failback=Failback.DELAYED, condition=Condition.DEMOTED),
     Reason.ACQUIRE_RESTED: Rule(
-        "acquire failed a while ago", STANDBY + 1, failback=Failback.DELAYED, condition=Condition.DEMOTED
+        "acquire failed a while ago", LOWEST_PRIORITY + 1, failback=Failback.DELAYED, condition=Condition.DEMOTED
     ),
     Reason.UNIT_FAILED: Rule("a unit of `run` has failed", failback=Failback.DELAYED, condition=Condition.DEMOTED),
     Reason.UNIT_RESTED: Rule(
-        "a unit of `run` failed a while ago", STANDBY + 1, failback=Failback.DELAYED, condition=Condition.DEMOTED
+        "a unit of `run` failed a while ago",
+        LOWEST_PRIORITY + 1,
+        failback=Failback.DELAYED,
+        condition=Condition.DEMOTED,
     ),
     Reason.FEWER_PING_NODES: Rule(
         "another director reaches more ping nodes",

@@ -45,7 +45,7 @@ class Settings:
     Times are in seconds. `source` is our packed primary address. `addresses` are opaque to this package: only compared,
     and returned in effects. `start_master` is keepalived's `state MASTER`: the first wait is one interval, not three.
     `sync`: a sync group decides when this router may become MASTER. `garp_extra_addresses` are announced every
-    `garp_extra` seconds. `late_stands_by`: a MASTER that was blocked so long that another may have taken over becomes
+    `garp_extra` seconds. `steps_down_if_late`: a MASTER that was blocked so long that another may be master becomes
     BACKUP; `other_skew` is the shortest skew time of the others, if the file gives their priority. `linked`: the file
     names other directors that run the agent, so a preemption is make before break.
     """
@@ -72,7 +72,7 @@ class Settings:
     garp_lower_prio_delay: float = 5.0
     garp_extra: float = 0.0
     garp_extra_addresses: tuple[Hashable, ...] = ()
-    late_stands_by: bool = False
+    steps_down_if_late: bool = False
     other_skew: float = 0.0
     linked: bool = False
     syncs_connections: bool = False
@@ -93,7 +93,7 @@ class Router:
     its announcements. `lower_until`: until then a master with a lower priority counts as serving.
     `silent_fault`: it started in FAULT because of its sync group, and that was not notified. `lost_master`: the last
     master fell silent without giving up, so it may still serve behind a partition. `offer_notice`, `offer_reason`: as
-    in PlannedStandBy, for the present offer. `has_listened_again`: it has waited longer for that master, after a pause.
+    in PlannedYield, for the present offer. `has_listened_again`: it has waited longer for that master, after a pause.
     """
 
     settings: Settings

@@ -20,7 +20,7 @@ from ..problem import Finding, make_finding
 from ..vrrp import acquisition as machine
 from ..vrrp.acquisition import Acquisition, Effect, Event
 from ..vrrp.machine import FAREWELL_TIME
-from ..vrrp.planned import STANDBY
+from ..vrrp.planned import LOWEST_PRIORITY
 from ..vrrp.reasons import Reason
 from ..vrrp.router import Router, State
 
@@ -208,7 +208,7 @@ class Acquisitions:
         if router.machine.state is State.MASTER:
             if not (resumed or subject.acquisition.is_demoted):
                 subject.errors.clear()  # of an earlier term
-            event = Event.TOOK_BACK if before.master_priority == STANDBY else Event.BECAME_MASTER
+            event = Event.TOOK_BACK if before.master_priority == LOWEST_PRIORITY else Event.BECAME_MASTER
             self._step(subject, Event.RESUMED if resumed else event)
         elif before.state in (State.MASTER, State.INIT):  # the previous process may have been master
             self._step(subject, Event.LEFT_MASTER)

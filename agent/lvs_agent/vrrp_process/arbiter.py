@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, Callable
 
 from ..control import events
 from ..vrrp import arbiter, reasons
-from ..vrrp.events import Event, PlannedStandBy, PriorityChanged
+from ..vrrp.events import Event, PlannedYield, PriorityChanged
 from ..vrrp.fitness import Fitness, scale_skew
-from ..vrrp.planned import INSISTING, STANDBY
+from ..vrrp.planned import INSISTING, LOWEST_PRIORITY
 from ..vrrp.reasons import RULES, Decision, Decline, Failback, Reason
 from ..vrrp.router import OWNER, Router, State
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger("lvs-agent")
 
-_YIELDING = (STANDBY, reasons.READ_ONLY_PRIORITY)
+_YIELDING = (LOWEST_PRIORITY, reasons.READ_ONLY_PRIORITY)
 
 
 @dataclass(frozen=True)
@@ -221,10 +221,10 @@ class Arbiter:
     def interpret_resignation(self, name: str) -> int:
         """Return the priority that an advert with priority 0 counts for. A declined offer is a sign of life."""
         router = self._ports.routers[name]
-        needed = Decline.LAST_RESORT if router.reasons.heard_priority == STANDBY else Decline.ALL
+        needed = Decline.LAST_RESORT if router.reasons.heard_priority == LOWEST_PRIORITY else Decline.ALL
         declines = router.machine.state is State.BACKUP and self.decide(name).declines >= needed
         self._find_entry(name).declined = needed if declines else Decline.NONE
-        return STANDBY if declines else 0
+        return LOWEST_PRIORITY if declines else 0
 
     def scale_skew(self, name: str, priority: int) -> float:
         """As in vrrp/fitness.py, after an advert that counts for this priority, or by `Rule.keeps_skew`."""
@@ -285,7 +285,7 @@ def _decide(entry: _Entry, texts: Mapping[Reason, str], fitness: Fitness) -> Dec
 
 def _add_cause(event: Event, decision: Decision, texts: Mapping[Reason, str]) -> Event:
     """A master hands over in the same way whatever the cause, but only an operator's request is called a standby."""
-    if not isinstance(event, PlannedStandBy) or Reason.STANDBY in decision.reasons:
+    if not isinstance(event, PlannedYield) or Reason.STANDBY in decision.reasons:
         return event
     return replace(event, reason="; ".join(texts[reason] for reason in decision.reasons) or "it handed over")
 

@@ -39,11 +39,11 @@ from ..system.title_io import rename
 from ..vrrp.listener_io import Listener
 from ..vrrp.tap_io import Tap
 from . import problems, status
+from .delayed_requests import DelayedRequests
 from .dropped_adverts import DroppedAdverts
 from .host_io import Host
 from .leftovers_io import remove_objects
 from .path_filter_io import fails_path_filter
-from .planned_standby import PlannedStandby
 from .planned_stop import PlannedStop
 from .routers import Routers
 from .shared_addresses import PlainService, SharedAddresses
@@ -96,7 +96,7 @@ def run(
 
     stays = [keep]
     handover = PlannedStop(routers, shared)
-    standby = PlannedStandby(routers.mastership, lambda: bool(routers.returning.wait))
+    requests = DelayedRequests(routers.mastership, lambda: bool(routers.returning.wait))
 
     def on_stop(message: messages.Stop) -> None:
         stays.append(message.keep)
@@ -129,8 +129,8 @@ def run(
             messages.Advertise: lambda message: routers.on_rival(message.router),
             messages.Relayed: routers.relay.on_message,
             messages.Announce: lambda message: routers.announce(message.router),
-            messages.Request: standby.ask,
-            messages.StandbyPrepared: standby.on_prepared,
+            messages.Request: requests.ask,
+            messages.SuccessorPrepared: requests.on_prepared,
             messages.MastershipRequests: lambda message: routers.mastership.resume(
                 message.requests, message.signatures
             ),

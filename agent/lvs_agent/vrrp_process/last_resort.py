@@ -13,7 +13,7 @@ from ..ipc import messages
 from ..problem import Finding, make_finding
 from ..vrrp import track
 from ..vrrp.fitness import Fitness
-from ..vrrp.planned import INSISTING, STANDBY
+from ..vrrp.planned import INSISTING, LOWEST_PRIORITY
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 
@@ -63,7 +63,7 @@ class LastResort:
         """Tell the tracker if an instance has replaced a failing master, whose fault may follow the VIPs."""
         router = self._routers[name]
         checks = tuple(each.name for each in router.plan.tracked if each.kind == "check" and each.yields)
-        if checks and router.reasons.heard_priority == STANDBY:
+        if checks and router.reasons.heard_priority == LOWEST_PRIORITY:
             self._send(messages.ReplacedFailing(checks, self._yielded_at.get(name, -math.inf)))
 
     def _is_held(self, tracked: track.Tracked) -> bool:

@@ -338,4 +338,4 @@ class Mastership:
 
 
 def _follows_lowest_priority(router: Router) -> bool:
-    return router.state is State.BACKUP and router.master_priority == planned.STANDBY
+    return router.state is State.BACKUP and router.master_priority == planned.LOWEST_PRIORITY

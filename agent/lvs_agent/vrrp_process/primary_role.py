@@ -33,7 +33,7 @@ from ..succession import (
 )
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
-from ..vrrp.planned import STANDBY
+from ..vrrp.planned import LOWEST_PRIORITY
 from ..vrrp.primary_host import HERE, Host, View
 from ..vrrp.reasons import PRECEDENCES, READ_ONLY_PRIORITY, Reason
 from ..vrrp.router import State
@@ -199,7 +199,7 @@ class PrimaryRole:
         for reason in PRECEDENCES:
             if reason is not held:
                 self._arbiter.remove(name, reason)
-        gives_way = router.machine.master and router.machine.master_priority in (STANDBY, READ_ONLY_PRIORITY)
+        gives_way = router.machine.master and router.machine.master_priority in (LOWEST_PRIORITY, READ_ONLY_PRIORITY)
         accepts_writes = bool(roles) and all(each.role is Role.CLAIMS and not each.is_read_only for each in roles)
         if gives_way and accepts_writes and router.machine.state is State.BACKUP and not self._find_refusal(name):
             self._arbiter.take_missed_offer(name)
@@ -298,7 +298,7 @@ class PrimaryRole:
         role = max(roles, key=lambda each: each.role)._replace(
             is_equal=any(each.is_equal for each in roles),
             is_read_only=any(each.is_read_only for each in roles),
-            is_standby=bool(failed) and all(each.is_standby for each in failed),
+            says_replica=bool(failed) and all(each.says_replica for each in failed),
             lineage=next((each.lineage for each in roles if each.lineage is not None), None),
         )
         is_master = self._is_master(router)

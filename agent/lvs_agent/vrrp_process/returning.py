@@ -17,7 +17,7 @@ from ..ipc import messages
 from ..peers import hold as machine
 from ..peers.ability import Masters
 from ..peers.hold import Effect, Hold
-from ..vrrp.planned import STANDBY
+from ..vrrp.planned import LOWEST_PRIORITY
 from ..vrrp.reasons import Failback, Reason
 from ..vrrp.router import State, skew_time
 
@@ -138,7 +138,9 @@ class Returning:
             self._highest_heard[name] = priority, now
         if name in self._holds:
             # A master that took over while its check failed has never had a higher priority.
-            is_last_resort = priority == STANDBY and any(each.yields for each in self._routers[name].plan.tracked)
+            is_last_resort = priority == LOWEST_PRIORITY and any(
+                each.yields for each in self._routers[name].plan.tracked
+            )
             if (is_last_resort or priority < highest) and priority < self._arbiter.find_base_priority(name):
                 self._fallen.add(name)
             else:

@@ -40,7 +40,7 @@ from ..vrrp.events import (
 )
 from ..vrrp.pacing import Pacer
 from ..vrrp.packet import Note
-from ..vrrp.planned import STANDBY
+from ..vrrp.planned import LOWEST_PRIORITY
 from ..vrrp.reasons import Reason
 from ..vrrp.router import State
 from . import acquisitions, advert_relay, arbiter, carry_over
@@ -631,8 +631,8 @@ class Routers:
     def _check_sending(self, router: VirtualRouter, heard: packet.ValidAdvert) -> None:
         """Another master is heard after our last advert failed: try again, and be in FAULT while that fails."""
         if router.sending.faults:
-            if heard.advert.priority > STANDBY:  # an advert at which that master does not yield
-                router.advertise(STANDBY)
+            if heard.advert.priority > LOWEST_PRIORITY:  # an advert at which that master does not yield
+                router.advertise(LOWEST_PRIORITY)
         elif router.machine.state is State.MASTER and heard.advert.priority <= router.machine.priority:
             router.advertise(router.machine.priority)
             router.sending.give_up()

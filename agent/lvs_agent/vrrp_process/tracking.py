@@ -259,7 +259,7 @@ class Tracking:
         role = TrackedRole(Role.CLAIMS, timeout, is_equal=self._plans[name].has_same_data)
         if not is_up:
             failure = _SCRIPT_ROLES.get(status, Role.DENIES)
-            role = role._replace(role=failure, passed_at=self._passed_at[name], is_standby=failure is Role.DENIES)
+            role = role._replace(role=failure, passed_at=self._passed_at[name], says_replica=failure is Role.DENIES)
         before, self.roles["script", name] = self.roles.get(("script", name)), role
         return role != before
 

@@ -15,7 +15,7 @@ from ..service_key import ServerKey
 
 if TYPE_CHECKING:
     from ..conf import model
-    from ..status_types import Check, Server, Status
+    from ..status_types import Check, ServerStatus, Status
     from .plan import Target
 
 _NOT_PERIODIC = ("FILE_CHECK", "BFD_CHECK", "agent_check")
@@ -53,7 +53,7 @@ class Passes:
                     waits += [f"{endpoint} of {service['name']}: {reason}" for reason in reasons[:1]]
         return waits
 
-    def _list_reasons(self, service: str, server: Server, asked: float, answered: float) -> Iterator[str]:
+    def _list_reasons(self, service: str, server: ServerStatus, asked: float, answered: float) -> Iterator[str]:
         """A healthy replica fails the check for the primary, as it should."""
         is_replica = server.get("standby", False)
         checks = [check for check in server["checks"] if check["check"] not in _NOT_PERIODIC]

@@ -15,7 +15,7 @@ from . import ruleset
 from .records import list_floating_ports, list_ports
 
 if TYPE_CHECKING:
-    from .records import Requirements, Server, Service
+    from .records import ExpectedServer, Requirements, Service
 
 MAX_NETWORKS = 64
 """The widest networks in a firewall's rules that are tried. A list of banned hosts can have thousands."""
@@ -50,7 +50,9 @@ def describe_director(
     return admissions
 
 
-def describe_server(tables: Sequence[ruleset.Table], service: Service, server: Server, ingress: str) -> dict[str, bool]:
+def describe_server(
+    tables: Sequence[ruleset.Table], service: Service, server: ExpectedServer, ingress: str
+) -> dict[str, bool]:
     """Return the admission of a service on a real server. ingress: the interface of the server's address."""
     packet = _make_packet(service)._replace(iif="" if server["method"] == "TUN" or ingress == "lo" else ingress)
     if server["method"] == "NAT":

@@ -14,10 +14,10 @@ from ..service_key import ServerKey
 if TYPE_CHECKING:
     from ..status_types import Service as ReportedService
     from ..status_types import Status
-    from .records import DnsPool, Requirements, Server, Service
+    from .records import DnsPool, ExpectedServer, Requirements, Service
 
 
-def read_servers(expected: Requirements, status: Status | None) -> dict[str, list[Server]]:
+def read_servers(expected: Requirements, status: Status | None) -> dict[str, list[ExpectedServer]]:
     """Return by service the servers that the agent has from DNS. Draining ones get no clients, and are left out."""
     checker = status.get("checker") if status else None
     reported = [row for row in checker.get("services", ()) if "dns_pool" in row] if checker else []
@@ -31,7 +31,7 @@ def read_servers(expected: Requirements, status: Status | None) -> dict[str, lis
     return servers
 
 
-def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[Server]:
+def _convert_servers(pool: DnsPool, reported: ReportedService) -> list[ExpectedServer]:
     names = {*reported["dns_pool"]["servers"], *reported["dns_pool"]["kept"]}
     servers = []
     for row in reported["servers"]:
@@ -62,9 +62,9 @@ def summarize_pools(expected: Requirements) -> set[tuple[object, ...]]:
     return pools
 
 
-def guess_servers(expected: Requirements, addresses: Iterable[str]) -> dict[str, list[Server]]:
+def guess_servers(expected: Requirements, addresses: Iterable[str]) -> dict[str, list[ExpectedServer]]:
     """Return by service the servers that a host with these addresses would be if DNS listed it."""
-    servers: dict[str, list[Server]] = {}
+    servers: dict[str, list[ExpectedServer]] = {}
     for address in addresses:
         for service in expected["services"]:
             pool = service.get("dns_pool")
@@ -73,7 +73,7 @@ def guess_servers(expected: Requirements, addresses: Iterable[str]) -> dict[str,
     return servers
 
 
-def add_servers(expected: Requirements, servers: Mapping[str, Sequence[Server]]) -> Requirements:
+def add_servers(expected: Requirements, servers: Mapping[str, Sequence[ExpectedServer]]) -> Requirements:
     """Return the requirements with these servers, which are by service. Of two equal ones the first counts."""
     if not servers:
         return expected
@@ -83,7 +83,7 @@ def add_servers(expected: Requirements, servers: Mapping[str, Sequence[Server]])
     }
 
 
-def _add(service: Service, servers: Sequence[Server]) -> Service:
+def _add(service: Service, servers: Sequence[ExpectedServer]) -> Service:
     known = {(server["address"], server["port"]) for server in service["servers"] if not server["sorry"]}
     added = []
     for server in servers:

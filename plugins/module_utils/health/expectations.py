@@ -18,7 +18,7 @@ from ..conf.rules.scripts import owner
 from ..network import CONNTRACKD_MODULE
 from ..service_key import ServiceKey
 from . import client_checks
-from .records import MASQUERADE, Address, DnsPool, Requirements, Router, Server, Service, name_service
+from .records import MASQUERADE, Address, DnsPool, ExpectedServer, Requirements, Router, Service, name_service
 
 MAX_RANGE_SIZE = 1024
 DEFAULTS = (
@@ -227,7 +227,7 @@ def _list_weights(server: model.VirtualServer) -> list[int]:
     return [weight for real in pool if (weight := effective.weight(server, real))]
 
 
-def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[Server]:
+def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[ExpectedServer]:
     for position, real in enumerate(server.all_servers):
         derived = _derive_server(real.address, real.port, effective.forwarding(server, real), service_port)
         derived["has_check"] = bool(real.checks)
@@ -242,7 +242,7 @@ def _derive_servers(server: model.VirtualServer, service_port: int) -> Iterator[
         yield {**derived, "sorry": True}
 
 
-def _derive_server(address: str, port: int | None, forwarding: model.Forwarding, service_port: int) -> Server:
+def _derive_server(address: str, port: int | None, forwarding: model.Forwarding, service_port: int) -> ExpectedServer:
     return {
         "label": "",
         "address": _normalise(address),

@@ -66,7 +66,7 @@ class Router(_RouterOptions):
     keywords: dict[str, Any]
 
 
-class Server(TypedDict):
+class ExpectedServer(TypedDict):
     """A real server. port 0: that of the client's packet. check_port: where a health check connects by TCP, or 0.
     tunnel_type, tunnel_port: for TUN. label: its snmp_name, or ''. has_check: of any kind.
     starts_up: it gets clients before its first check."""
@@ -116,7 +116,7 @@ class DnsPool(TypedDict):
     key: str
     name: str
     networks: list[str]
-    server: Server
+    server: ExpectedServer
     checks_own_port: bool
 
 
@@ -155,7 +155,7 @@ class Service(_ServiceOptions):
     port: int
     fwmark: int
     family: int
-    servers: list[Server]
+    servers: list[ExpectedServer]
     suspended: bool
     ports: list[tuple[int, int]]
     snat: str
@@ -284,7 +284,7 @@ class AgentView(TypedDict):
 
 class _OptionalReport(TypedDict, total=False):
     agent_view: AgentView
-    dns_servers: dict[str, list[Server]]
+    dns_servers: dict[str, list[ExpectedServer]]
     """The servers that the agent has from DNS, by service."""
     vrids: dict[str, int]
     """Those of the running file, by VIP."""
@@ -404,7 +404,7 @@ class Member(NamedTuple):
     endpoint: str
 
     @classmethod
-    def of(cls, service: Service, server: Server) -> Member:
+    def of(cls, service: Service, server: ExpectedServer) -> Member:
         """Return the key of a configured server."""
         return cls(service["name"], format_endpoint(server["address"], server["port"]))
 

@@ -18,7 +18,7 @@ from . import ruleset
 from .records import ERROR, Finding, list_addresses
 
 if TYPE_CHECKING:
-    from .records import Link, Router, Server, Service
+    from .records import ExpectedServer, Link, Router, Service
 
 _CLIENT_PORT = 54321
 """An ephemeral port on every common system. A rule that opens a server's port does not accept responses."""
@@ -45,7 +45,7 @@ def check_responses(service: Service, director: Forwarder) -> Iterator[Finding]:
         return
     own = list_addresses(director.links)
     states = _list_states(service, director)
-    blocked: dict[tuple[str, str, str], tuple[ruleset.Table, list[Server]]] = {}
+    blocked: dict[tuple[str, str, str], tuple[ruleset.Table, list[ExpectedServer]]] = {}
     for server in service["servers"]:
         if server["method"] != "NAT" or server["address"] in own:
             continue
@@ -70,7 +70,7 @@ def _list_states(service: Service, director: Forwarder) -> tuple[str, ...]:
 
 
 def _find_dropping_chain(
-    service: Service, server: Server, director: Forwarder, states: tuple[str, ...]
+    service: Service, server: ExpectedServer, director: Forwarder, states: tuple[str, ...]
 ) -> tuple[ruleset.Table, str] | None:
     """Return a chain that drops a server's responses, unless they pass between some pair of interfaces."""
     protocol = service["protocol"].lower()
@@ -88,7 +88,7 @@ def _find_dropping_chain(
     return found
 
 
-def _list_server_links(server: Server, director: Forwarder) -> list[str]:
+def _list_server_links(server: ExpectedServer, director: Forwarder) -> list[str]:
     """List the interfaces on which a server's responses can arrive. A backup's macvlans have no address yet."""
     names = _list_attached(server["address"], director) or list(director.uplinks)
     if not names:
@@ -116,7 +116,7 @@ def _list_attached(address: str, director: Forwarder) -> list[str]:
     ]
 
 
-def _format_rule(table: ruleset.Table, chain: str, service: Service, servers: Sequence[Server]) -> str:
+def _format_rule(table: ruleset.Table, chain: str, service: Service, servers: Sequence[ExpectedServer]) -> str:
     """Format the command that lets a chain accept the responses of these servers."""
     sources = ",".join(dict.fromkeys(server["address"] for server in servers))
     protocol = service["protocol"].lower()

@@ -20,7 +20,7 @@ from .admission import suggest_opening
 from .records import ERROR, RP_FILTER, WARNING, Finding, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
-    from .records import Link, Server, Service
+    from .records import ExpectedServer, Link, Service
 
 TUNNELS = ("ipip", "sit", "tunnel6", "gre", "gre6")
 _PROTOCOL_NUMBERS = {"ipip": 4, "ipv6": 41, "gre": 47}
@@ -47,7 +47,7 @@ def is_neighbour(address: str, links: Mapping[str, Link]) -> bool:
     return any(is_within(address, link["addresses"]) for link in links.values())
 
 
-def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server: Server) -> int:
+def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server: ExpectedServer) -> int:
     """The weight of a server in a director's table, 0 if it is not there. Without NAT the port does not count."""
     weights = table.get(service["name"], {})
     exact = weights.get(format_endpoint(server["address"], server["port"]))
@@ -58,7 +58,9 @@ def find_weight(table: Mapping[str, Mapping[str, int]], service: Service, server
     return max(weights.get(name, 0) for name in (server["address"], *ports))
 
 
-def check_server(host: Host, service: Service, server: Server, *, has_other_route: bool = False) -> list[Finding]:
+def check_server(
+    host: Host, service: Service, server: ExpectedServer, *, has_other_route: bool = False
+) -> list[Finding]:
     """The findings about one service on this host.
 
     has_other_route: only rules for its port lead the answers of NAT to the interface on which the clients arrive.
@@ -138,7 +140,7 @@ def _check_tunnel(host: Host, service: Service) -> Iterator[Finding]:
         yield Finding(ERROR, "rp-filter", f"strict rp_filter drops what comes through {devices[0]}", remedy)
 
 
-def _check_outer(host: Host, service: Service, server: Server) -> Iterator[Finding]:
+def _check_outer(host: Host, service: Service, server: ExpectedServer) -> Iterator[Finding]:
     """A finding if the firewall drops the packets of the tunnel before they are unwrapped."""
     family = family_of(server["address"])
     tunnel = tunnels.Tunnel(service["family"], family, type=server["tunnel_type"], port=server["tunnel_port"])

@@ -14,7 +14,7 @@ from . import admission, dns_servers, host_io, server_checks
 from .records import RP_FILTER, format_endpoint, list_addresses
 
 if TYPE_CHECKING:
-    from .records import Description, Link, Path, Report, Server, Service
+    from .records import Description, ExpectedServer, Link, Path, Report, Service
 
 DISTANT_CLIENT = {4: "198.19.255.254", 6: "2001:2::ffff"}
 """Addresses for benchmarks (RFC 2544, RFC 5180), which stand for any client in a route lookup. Nothing is sent."""
@@ -73,7 +73,7 @@ def examine_paths(clusters: Mapping[str, Description], links: dict[str, Link]) -
     return paths
 
 
-def list_roles(services: list[Service], own: Mapping[str, str]) -> list[tuple[Service, Server]]:
+def list_roles(services: list[Service], own: Mapping[str, str]) -> list[tuple[Service, ExpectedServer]]:
     """List the servers that have one of this host's addresses, each with its service."""
     return [
         (service, server)
@@ -101,7 +101,7 @@ def _list_services(description: Description) -> list[Service]:
     return [service for at, services in enumerate(lists) if services not in lists[:at] for service in services]
 
 
-def _find_gateway(service: Service, server: Server, own: Mapping[str, str]) -> str:
+def _find_gateway(service: Service, server: ExpectedServer, own: Mapping[str, str]) -> str:
     """The next hop of the server's answers to a distant client. The role's rules select them by address and port."""
     source = server["address"] if server["method"] == "NAT" else service["address"]
     if source not in own:

@@ -370,7 +370,7 @@ def first_line(command: Sequence[str]) -> bytes:
     return received
 
 
-class Server:
+class Responder:
     """Answers clients, each for a short while."""
 
     def __init__(self, config: Settings, meter: Meter) -> None:
@@ -449,7 +449,7 @@ async def run(config: Settings) -> None:
     meter = Meter(config.figures)
     await meter.first()
     server = await asyncio.start_server(
-        Server(config, meter).meet,
+        Responder(config, meter).meet,
         sock=listener(config.listen, config.port),
         limit=MAX_LINE_SIZE,
         backlog=MAX_CLIENTS_PER_ADDRESS,

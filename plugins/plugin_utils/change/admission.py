@@ -17,7 +17,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction imp
 )
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Server
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
+        Change,
+        Cluster,
+        Director,
+        ManagedServer,
+    )
 
 CLUSTERS = "lvs_clusters"
 """The variable that names the clusters to change."""
@@ -183,7 +188,7 @@ def _describe_unprepared(change: Change, hosts: list[str]) -> str:
     )
 
 
-def _explain_unprepared(server: Server) -> str:
+def _explain_unprepared(server: ManagedServer) -> str:
     if server.leaves:
         return "real_server_state is absent"
     if server.is_dead or server.outcomes.get(Stage.ASK_SERVERS, Outcome()).error:

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
         DirectorReport,
+        ExpectedServer,
         Requirements,
-        Server,
         Service,
     )
 
@@ -163,7 +163,7 @@ def find_untested(
     return untested
 
 
-def _fails_check(report: DirectorReport | None, service: Service, server: Server) -> bool:
+def _fails_check(report: DirectorReport | None, service: Service, server: ExpectedServer) -> bool:
     if report is None or not server["has_check"] or server["backup"] or service["suspended"]:
         return False
     return (
@@ -171,6 +171,6 @@ def _fails_check(report: DirectorReport | None, service: Service, server: Server
     )
 
 
-def _index_servers(service: Service) -> dict[str, Server]:
+def _index_servers(service: Service) -> dict[str, ExpectedServer]:
     servers = [server for server in service["servers"] if not server["sorry"]]
     return {format_endpoint(server["address"], server["port"]): server for server in servers}

@@ -18,7 +18,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.text import format_cou
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import IN_PLACE, Cause, Move, Node, Route
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Requirements, Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        ExpectedServer,
+        Requirements,
+        Service,
+    )
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Nodes, Steps
 
 
@@ -227,7 +231,7 @@ def _list_served(nodes: Nodes) -> list[tuple[str, Service]]:
     return [max(each, key=lambda one: _count_connections(nodes[one[0]], one[1])) for each in served.values()]
 
 
-def _index_servers(service: Service) -> dict[str, Server]:
+def _index_servers(service: Service) -> dict[str, ExpectedServer]:
     return {format_endpoint(server["address"], server["port"]): server for server in service["servers"]}
 
 

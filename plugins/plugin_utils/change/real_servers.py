@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
         Change,
         Cluster,
+        ManagedServer,
         Membership,
-        Server,
         Settings,
     )
 
@@ -125,7 +125,7 @@ def _list_confirmed(cluster: Cluster) -> list[Settings] | None:
     return None if has_engine and not confirmed else confirmed
 
 
-def _is_prepared(server: Server, memberships: Sequence[Membership]) -> bool:
+def _is_prepared(server: ManagedServer, memberships: Sequence[Membership]) -> bool:
     """Return whether this play has given a server these memberships, or has found that it has them."""
     names = {membership["name"] for membership in memberships}
     for stage in (Stage.PREPARE, Stage.ASK_SERVERS):

@@ -251,7 +251,7 @@ class Director:
 
 
 @dataclass(frozen=True)
-class Server:
+class ManagedServer:
     """A real server that the play manages. It may be a director too.
 
     is_selected: --limit, the tags and the playbook allow to change it.
@@ -344,7 +344,7 @@ class Change:
 
     kind: Kind
     clusters: Mapping[str, Cluster] = field(default_factory=dict)
-    servers: Mapping[str, Server] = field(default_factory=dict)
+    servers: Mapping[str, ManagedServer] = field(default_factory=dict)
     live_hosts: tuple[str, ...] = ()
     probe_hosts: tuple[str, ...] = ()
     names_clusters: bool = False

@@ -38,8 +38,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
     Cluster,
     Director,
     Kind,
+    ManagedServer,
     Outcome,
-    Server,
     Stage,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.transaction import FORCE
@@ -403,14 +403,14 @@ class Run:
             hosts += [host for host in self._inventory.groups["all"] if host in used]
         return list(dict.fromkeys(hosts))
 
-    def _read_server(self, host: str, outcomes: Mapping[Stage, Outcome], *, is_allowed: bool) -> Server:
+    def _read_server(self, host: str, outcomes: Mapping[Stage, Outcome], *, is_allowed: bool) -> ManagedServer:
         """Return a real server's record. is_allowed: the tags allow to change real servers."""
         variables, first = self._inventory.variables(host), self._read(host, "lvs_health_first")
         if "unchanged" in first:  # the preflight has found that this stage would change nothing
             leaves = first["unchanged"]["options"]["state"] == "absent"
             outcomes = {Stage.PREPARE: load_outcome({**first["unchanged"]["result"], "leaves": leaves}), **outcomes}
         is_examined = self._is_examined(host)
-        return Server(
+        return ManagedServer(
             is_selected=is_allowed and self.kind is not Kind.UPGRADE and bool(first),
             is_examined=is_examined,
             is_dead=not is_examined and (host in self._broken or _has_failed(first)),

@@ -10,7 +10,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change import forecast
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Kind, Outcome, Stage
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Change, Cluster, Director, Server
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import (
+        Change,
+        Cluster,
+        Director,
+        ManagedServer,
+    )
 
 _CHANGED_PARTS = {
     "change": "the pending change of an interrupted play",
@@ -147,7 +152,7 @@ def _describe_turn(director: Director) -> list[str]:
     return [f"revision {director.revision} (changes: {', '.join(parts) or 'only the id'})"]
 
 
-def _describe_server(server: Server) -> list[str]:
+def _describe_server(server: ManagedServer) -> list[str]:
     if not server.is_examined:
         return ["real server skipped, because it is unreachable or broken"]
     added = server.outcomes.get(Stage.PREPARE, Outcome())

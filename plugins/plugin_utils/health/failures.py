@@ -40,7 +40,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.targets import 
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Measurement
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ExpectedServer, Path, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.services import Paths
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
@@ -145,7 +145,7 @@ def _may_bind_to_failing_server(
 
 def _list_reached_servers(
     survey: Survey, measurement: Measurement, service: Service, masters: Sequence[str]
-) -> list[Server]:
+) -> list[ExpectedServer]:
     """List the servers to which the failed requests can have gone."""
     if "server" in measurement:
         return [server for server in service["servers"] if server["address"] == measurement["server"]]
@@ -155,12 +155,12 @@ def _list_reached_servers(
     return [server for server in service["servers"] if any(find_weight(table, service, server) for table in tables)]
 
 
-def _is_remote(survey: Survey, server: Server) -> bool:
+def _is_remote(survey: Survey, server: ExpectedServer) -> bool:
     return not any(is_neighbour(server["address"], survey.reports[host]["links"]) for host in survey.directors)
 
 
 def _follow_nat_response(
-    survey: Survey, source: str, server: Server, masters: Sequence[str], host: str, path: Path | None
+    survey: Survey, source: str, server: ExpectedServer, masters: Sequence[str], host: str, path: Path | None
 ) -> ReturnPath:
     """Return the way of a NAT server's response to the probe. host, path: the server's report, if it has made one."""
     if path is None:

@@ -16,8 +16,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import S
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
         DirectorReport,
+        ExpectedServer,
         Report,
-        Server,
         Service,
     )
 
@@ -167,7 +167,7 @@ def _check_new_servers(survey: Survey) -> Iterator[Finding]:
                 yield Finding(WARNING, "dead-server", cause, remedy).on(host)
 
 
-def _list_joining(survey: Survey, host: str) -> Iterator[tuple[Service, Server]]:
+def _list_joining(survey: Survey, host: str) -> Iterator[tuple[Service, ExpectedServer]]:
     """List the servers that the change adds to a master's working services, and that get clients at once."""
     report = survey.directors[host]
     for service in survey.expected[host]["services"]:

@@ -25,12 +25,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks i
 from ansible_collections.lvs.cluster.plugins.module_utils.network import is_within
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ExpectedServer, Path, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 
 def check_server(
-    survey: Survey, host: str, path: Path, service: Service, server: Server, serving: list[str]
+    survey: Survey, host: str, path: Path, service: Service, server: ExpectedServer, serving: list[str]
 ) -> list[Finding] | None:
     """Return the findings about the route of a server's responses, or None if it is not known."""
     if server["method"] != "NAT":
@@ -44,7 +44,9 @@ def check_server(
     return check_nat(survey, host, path, server, serving)
 
 
-def check_nat(survey: Survey, host: str, path: Path, server: Server, serving: list[str]) -> list[Finding] | None:
+def check_nat(
+    survey: Survey, host: str, path: Path, server: ExpectedServer, serving: list[str]
+) -> list[Finding] | None:
     """Findings if a NAT server's answers do not pass the director. None if that cannot be decided."""
     gateway = path["gateway"]
     links = [survey.reports[director]["links"] for director in serving]

@@ -24,7 +24,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health import return_path
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import Path, Server, Service
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ExpectedServer, Path, Service
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
 
 MAX_NAMES = 6
@@ -50,12 +50,12 @@ class Pool(NamedTuple):
     """
 
     director: str
-    active: list[Server]
-    idle: list[Server]
+    active: list[ExpectedServer]
+    idle: list[ExpectedServer]
     failures: dict[str, str]
-    kept: list[Server]
+    kept: list[ExpectedServer]
 
-    def list_up(self, servers: list[Server]) -> list[Server]:
+    def list_up(self, servers: list[ExpectedServer]) -> list[ExpectedServer]:
         """List those of `servers` that are neither down nor drained."""
         return [server for server in servers if _name_server(server) not in self.failures]
 
@@ -137,7 +137,7 @@ def _read_pool(survey: Survey, director: str, service: Service, paths: Paths) ->
     return Pool(director, active, idle, failures, kept)
 
 
-def _exclude(servers: list[Server], others: list[Server]) -> list[Server]:
+def _exclude(servers: list[ExpectedServer], others: list[ExpectedServer]) -> list[ExpectedServer]:
     names = set(map(_name_server, others))
     return [server for server in servers if _name_server(server) not in names]
 
@@ -159,7 +159,7 @@ def _name_failures(service: Service, pool: Pool, paths: Paths) -> list[tuple[str
     return [(_find_title(service, server, paths), pool.failures[_name_server(server)]) for server in failed]
 
 
-def _find_title(service: Service, server: Server, paths: Paths) -> str:
+def _find_title(service: Service, server: ExpectedServer, paths: Paths) -> str:
     """Return a server's name in the file, else that of the host that has reported on it, else its address."""
     endpoint = _name_server(server)
     return printable(server.get("label", "")) or paths.get((service["name"], endpoint), (endpoint,))[0]
@@ -205,7 +205,7 @@ def _explain_outage(survey: Survey, service: Service, pool: Pool, paths: Paths) 
     return make_finding("no-server", name, cause, "; or ".join(remedies), host=pool.director)
 
 
-def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> list[Server]:
+def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> list[ExpectedServer]:
     """List the servers that get clients from any of these directors, but for those that are certainly dead."""
     used = []
     for server in service["servers"]:
@@ -217,7 +217,7 @@ def _list_used_servers(survey: Survey, service: Service, pools: list[Pool]) -> l
     return used
 
 
-def is_checked_like_clients(service: Service, server: Server) -> bool:
+def is_checked_like_clients(service: Service, server: ExpectedServer) -> bool:
     """Return whether directors connect to the port on which a server gets its clients."""
     return (service["protocol"], server["port"]) == ("TCP", server["check_port"])
 
@@ -233,7 +233,7 @@ def _list_dead_servers(survey: Survey, director: str, service: Service, down: Ma
             yield make_finding("dead-server", service["name"], cause, host=director)._replace(level=level)
 
 
-def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[Server]:
+def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[ExpectedServer]:
     """The backup servers if one of them gets clients from this director, else the primary ones."""
     table = survey.directors[director]["table"]
     is_backup = any(one["backup"] and find_weight(table, service, one) for one in service["servers"])
@@ -241,14 +241,14 @@ def _find_serving_pool(survey: Survey, director: str, service: Service) -> list[
 
 
 def _list_latent_problems(
-    survey: Survey, service: Service, down: list[Server], serving: list[str], paths: Paths
+    survey: Survey, service: Service, down: list[ExpectedServer], serving: list[str], paths: Paths
 ) -> list[Finding]:
     """Warnings about servers that are down, and that would lose their clients as soon as their checks pass."""
     problems = _judge_paths(survey, service, down, serving, paths).problems
     return [problem._replace(level=WARNING) for problem in problems if problem.code == "no-way-back"]
 
 
-def _name_server(server: Server) -> str:
+def _name_server(server: ExpectedServer) -> str:
     return format_endpoint(server["address"], server["port"])
 
 
@@ -275,7 +275,7 @@ def _list_failures(survey: Survey, director: str, service: Service, paths: Paths
 
 
 def _judge_paths(
-    survey: Survey, service: Service, servers: list[Server], serving: list[str], paths: Paths
+    survey: Survey, service: Service, servers: list[ExpectedServer], serving: list[str], paths: Paths
 ) -> JudgedPaths:
     judged = JudgedPaths([], [], [], [])
     for server in servers:
@@ -298,7 +298,7 @@ def _judge_paths(
     return judged
 
 
-def _is_checked_through_snat(service: Service, server: Server) -> bool:
+def _is_checked_through_snat(service: Service, server: ExpectedServer) -> bool:
     """With the director's own address as their source, clients take the path of a check of their port."""
     return service["snat"] == MASQUERADE and server["check_port"] != 0 and server["check_port"] == server["port"]
 

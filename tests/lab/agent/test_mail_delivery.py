@@ -332,7 +332,7 @@ def test_starttls_and_auth(directors) -> None:
 def test_without_one_of_them_nothing_is_delivered(directors, change: dict[str, object], words: str) -> None:
     ours, _theirs = directors
     usual = {"starttls": True, "ca": str(ours.certificate), "user": "director", "password": "s3cret"}
-    server = mails.Server("127.0.0.1", "25", "director.lab", 5, **{**usual, **change})
+    server = mails.MailServer("127.0.0.1", "25", "director.lab", 5, **{**usual, **change})
     letter = (mails.Mail(server, "director@lab.example", ("secure@lab.example",), "[lab] no", "no"), time.time())
     with ours:
         if words:

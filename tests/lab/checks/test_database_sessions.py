@@ -52,7 +52,7 @@ def ask(kind, word, query, count):
     loop.wake("limit", loop.now() + 30, lambda _now: loop.stop())
     loop.run()
     runner.stop()
-    assert [one.text for one in outcomes if not one.ok and one.kind is not FailureKind.STANDBY] == []
+    assert [one.text for one in outcomes if not one.ok and one.kind is not FailureKind.REPLICA] == []
     return [one.ok for one in outcomes]
 
 

@@ -381,7 +381,7 @@ class Postman:
     def __init__(self) -> None:
         self.count = 0
         self.listener = socket.create_server(("127.0.0.1", 0), backlog=64)
-        self.server = mails.Server("127.0.0.1", str(self.listener.getsockname()[1]), "lab", 20)
+        self.server = mails.MailServer("127.0.0.1", str(self.listener.getsockname()[1]), "lab", 20)
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self) -> None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from lvs_agent.peers.partition_filter import BRIEF_DELAY, DELAY
 from lvs_agent.peers.yielding import HOLD_DOWN
-from lvs_agent.vrrp.planned import STANDBY
+from lvs_agent.vrrp.planned import LOWEST_PRIORITY
 
 from ..directors.files import VIP
 from . import faults
@@ -188,7 +188,7 @@ def _check_ability(world):
 
 
 def _has_priority(machine):
-    return machine.instance["effective_priority"] > STANDBY
+    return machine.instance["effective_priority"] > LOWEST_PRIORITY
 
 
 def _check_standby(world):

@@ -273,7 +273,7 @@ def _list_models():
         (loop.Loop, processes.Loop),
         (child.Child, _Child),
         (child_loop.follow_parent, functools.partial(_follow_parent, child_loop.follow_parent)),
-        (unix.Server, _ControlSocket),
+        (unix.Listener, _ControlSocket),
         (process_start_io.start_time, lambda pid: pid if _find_process(pid) else 0),
         (processes_io.sample, _sample),
         (processes_io.wait_for_end, _wait_for_end),

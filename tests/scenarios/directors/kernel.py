@@ -13,7 +13,7 @@ from lvs_agent.ipvs.failure import failure
 from lvs_agent.ipvs.stats import STATE_BACKUP, Counters, DestinationStats, ServiceStats
 from lvs_agent.ipvs.table import Entry
 from lvs_agent.link import state as link
-from lvs_agent.link.netlink_io import ALREADY_ABSENT, Failure
+from lvs_agent.link.netlink_io import ALREADY_ABSENT, RefusedObject
 from lvs_agent.peers import takeover_filter
 from lvs_agent.peers.partition_filter import PartitionFilter
 from lvs_agent.peers_process import exchange, moves_io, wire
@@ -120,7 +120,7 @@ class Netlink(Descriptor):
             if batch.tolerated == ALREADY_ABSENT:
                 self.kernel.remove(thing)
             elif (number := self.kernel.add(thing)) and number not in batch.tolerated:
-                failures.append(Failure(thing, number))
+                failures.append(RefusedObject(thing, number))
         self.process.director.on_kernel_changed()
         return tuple(failures)
 

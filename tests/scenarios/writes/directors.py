@@ -166,7 +166,7 @@ class Service(Elections):
                 weight=100 - other,
                 passed_at=now if outcome.ok else -math.inf,
                 lineage=outcome.lineage,
-                is_standby=not outcome.ok and outcome.lineage is not None,
+                says_replica=not outcome.ok and outcome.lineage is not None,
             )
         told = primary.choose_opinion(self.report(node), list(self.list_heard(node).values()))
         node.state = primary.elect(node.state, sightings, TIMEOUT, now, told, chosen)
@@ -207,7 +207,7 @@ class FloatingIp(Elections):
         role = TrackedRole(
             Role.CLAIMS if outcome.ok else classify_failure(outcome.kind),
             TIMEOUT,
-            is_standby=not outcome.ok and outcome.lineage is not None,
+            says_replica=not outcome.ok and outcome.lineage is not None,
             lineage=outcome.lineage,
         )
         reports = {str(other): report for other, report in self.list_heard(node).items()}

@@ -20,8 +20,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
     Cluster,
     Director,
     Kind,
+    ManagedServer,
     Outcome,
-    Server,
     Stage,
 )
 
@@ -188,7 +188,7 @@ class Playbook:
         servers = {}
         for host in SERVERS:
             is_played = host not in command.left_out and command.kind is not Kind.UPGRADE
-            servers[host] = Server(
+            servers[host] = ManagedServer(
                 is_selected=is_played and "real_servers" in command.tags,
                 is_examined=is_played and host not in command.dead,
                 is_dead=is_played and host in command.dead,

@@ -17,8 +17,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
     Cluster,
     Director,
     Kind,
+    ManagedServer,
     Outcome,
-    Server,
     Stage,
 )
 from health import clusters
@@ -274,7 +274,7 @@ def plan(cluster, **fields):
 
 
 def test_the_forecast_comes_before_the_first_change():
-    change = plan(make_cluster(BALANCER, pair()), servers={"r1": Server()})
+    change = plan(make_cluster(BALANCER, pair()), servers={"r1": ManagedServer()})
     first = stages.plan_next(change, stages.Play.PREPARE)
     assert first.row.stage is Stage.FORECAST
     assert stages.list_hosts(change, stages.Play.ADD) == ["r1"]
@@ -283,7 +283,7 @@ def test_the_forecast_comes_before_the_first_change():
 
 def test_strict_stops_a_play_that_breaks_connections_until_that_is_accepted():
     cluster = make_cluster(pair(RESET), swapped(RESET), is_strict=True)
-    change = plan(cluster, servers={"r1": Server()})
+    change = plan(cluster, servers={"r1": ManagedServer()})
     assert report.format_failure(change).splitlines() == [
         "Nothing was changed: the forecast says that connections break:",
         f"  {MOVE}; its 3 open connections will be reset",
@@ -298,9 +298,9 @@ def test_strict_stops_a_play_that_breaks_connections_until_that_is_accepted():
 @pytest.mark.parametrize(("is_strict", "is_check_mode", "fails"), [(True, True, 1), (False, True, 0), (True, False, 0)])
 def test_strict_check_mode_fails_on_drift(is_strict, is_check_mode, fails):
     cluster = make_cluster(BALANCER, BALANCER, is_strict=is_strict, settings={"r1": [{}], "r2": [{}]})
-    servers = {"r1": Server(outcomes={Stage.PREPARE: Outcome()})}
+    servers = {"r1": ManagedServer(outcomes={Stage.PREPARE: Outcome()})}
     assert not summary.describe_drift(plan(cluster, servers=servers, is_check_mode=is_check_mode))
-    servers["r2"] = Server(outcomes={Stage.PREPARE: Outcome(is_changed=True)})
+    servers["r2"] = ManagedServer(outcomes={Stage.PREPARE: Outcome(is_changed=True)})
     change = plan(alter(cluster, "d2", outcomes={Stage.TURN: Outcome()}), servers=servers, is_check_mode=is_check_mode)
     assert summary.describe_drift(change) == "lvs_strict: these hosts differ from the configuration: d2, r2" * fails
 

@@ -31,8 +31,8 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
     Cluster,
     Director,
     Kind,
+    ManagedServer,
     Outcome,
-    Server,
     Stage,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
@@ -66,7 +66,7 @@ class Play:
         self.kind, self.cluster, self.others = kind, cluster, {}
         director = Director(inspected=standing, needs_change=kind is not Kind.ROLLBACK, revision="new", target=target)
         master = replace(director, inspected=replace(standing, holds=(VIP,) if standing.engine else ()), is_master=True)
-        self.hosts = {"d1": master, "d2": director, "r1": Server(), "r2": Server()}
+        self.hosts = {"d1": master, "d2": director, "r1": ManagedServer(), "r2": ManagedServer()}
         self.record("r1", Stage.PREPARE, outdated=("default",))
         self.record("r2", Stage.PREPARE)
 
@@ -367,7 +367,7 @@ def test_a_director_without_a_service_manager_is_not_said_to_revert():
     assert not play.list_removals(), "its engine may run, and use the real servers"
 
 
-DEAD = Server(is_examined=False, is_dead=True)
+DEAD = ManagedServer(is_examined=False, is_dead=True)
 
 
 def test_a_dead_server_of_an_unchanged_dns_pool_stops_no_change_and_is_not_stored_as_prepared():
@@ -382,10 +382,10 @@ def test_a_dead_server_of_an_unchanged_dns_pool_stops_no_change_and_is_not_store
     [
         (OLD, DEAD, {}, "unreachable or broken"),
         (BARE, DEAD, {}, "unreachable or broken"),
-        (OLD, Server(outcomes={Stage.PREPARE: Outcome("no module ipip")}), {}, "failed"),
-        (OLD, Server(is_absent=True), {}, "real_server_state is absent"),
-        (OLD, Server(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("default",))}), {}, "left out"),
-        (OLD, Server(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("other",))}), {}, ""),
+        (OLD, ManagedServer(outcomes={Stage.PREPARE: Outcome("no module ipip")}), {}, "failed"),
+        (OLD, ManagedServer(is_absent=True), {}, "real_server_state is absent"),
+        (OLD, ManagedServer(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("default",))}), {}, "left out"),
+        (OLD, ManagedServer(False, outcomes={Stage.ASK_SERVERS: Outcome(unprepared=("other",))}), {}, ""),
         (OLD, replace(DEAD, has_own_addresses=True), {}, "unreachable or broken"),
         (replace(OLD, history=(Entry("old", real_servers={}),)), replace(DEAD, has_own_addresses=True), {}, "unreach"),
         (OLD, DEAD, {"force": True}, ""),
@@ -413,7 +413,7 @@ def test_a_server_that_the_stored_revision_does_not_list_keeps_its_settings():
 def test_a_server_with_its_own_addresses_is_prepared_beside_a_refused_cluster():
     play = Play()
     play.others["other"] = Cluster({"e1": Director()}, refusal="an error")
-    play.hosts.update(r1=Server(), r2=Server(has_own_addresses=True))
+    play.hosts.update(r1=ManagedServer(), r2=ManagedServer(has_own_addresses=True))
     assert {host: request.only for host, request in play.ask(Stage.PREPARE).items()} == {"r1": ["default"], "r2": None}
 
 

@@ -16,7 +16,7 @@ from lvs_agent.position import BYTES, TRANSACTIONS, Position
 from lvs_agent.succession import Lineage
 
 END = Endpoint("192.0.2.1", 3306)
-BAD, NOT_ASKED, STANDBY = FailureKind.BAD_RESPONSE, FailureKind.NOT_ASKED, FailureKind.STANDBY
+BAD, NOT_ASKED, STANDBY = FailureKind.BAD_RESPONSE, FailureKind.NOT_ASKED, FailureKind.REPLICA
 LOGGED_IN = mysql.encode_packet(0, b"\x0a8\0\x07\0\0\0" + bytes(8)), mysql.encode_packet(2, bytes(7))
 EOF = b"\xfe\0\0\x02\0"
 

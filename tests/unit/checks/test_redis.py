@@ -33,7 +33,7 @@ def converse(replies, **account):
     ("replies", "kind"),
     [
         (inform(b"master"), None),
-        (inform(b"slave"), FailureKind.STANDBY),
+        (inform(b"slave"), FailureKind.REPLICA),
         (b"-NOAUTH Authentication required.\r\n", FailureKind.NOT_ASKED),
         (b"-ERR max number of clients reached\r\n", FailureKind.NOT_ASKED),
         (b"", FailureKind.REFUSED),

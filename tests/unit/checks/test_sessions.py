@@ -61,7 +61,7 @@ def run(replies, *, keeps_session=True):
 @pytest.mark.parametrize(
     ("replies", "outcomes", "connections"),
     [
-        ([REPLICA, PRIMARY, PRIMARY, REPLICA], [FailureKind.STANDBY, PASSED, PASSED, FailureKind.STANDBY], 1),
+        ([REPLICA, PRIMARY, PRIMARY, REPLICA], [FailureKind.REPLICA, PASSED, PASSED, FailureKind.REPLICA], 1),
         ([PRIMARY, CLOSE, PRIMARY], [PASSED, PASSED], 2),
         ([PRIMARY, CLOSE, CLOSE], [PASSED, FailureKind.REFUSED], 2),
         ([PRIMARY, ERROR, ERROR, PRIMARY], [PASSED, FailureKind.NOT_ASKED, PASSED], 3),

@@ -194,7 +194,7 @@ def test_notices_have_the_name_as_it_is(tmp_path, name) -> None:
     os.close(reader)
     pipe.close()
     mail = mails.Mail(
-        mails.Server("192.0.2.1"), "a@example.org", ("b@example.org",), f"[{name}] MASTER", "=> MASTER <="
+        mails.MailServer("192.0.2.1"), "a@example.org", ("b@example.org",), f"[{name}] MASTER", "=> MASTER <="
     )
     head, body = mails.message(mail, "today").split(b"\r\n\r\n", 1)
     assert octets(name) in head.replace(b"\r\n ", b" ")

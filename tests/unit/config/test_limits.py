@@ -26,7 +26,7 @@ class Served:
         monkeypatch.setattr(client, "is_root", lambda _sock: self.root)
         self.answers = lambda request, answer: answer({"ok": True, "said": request["command"]})
         self.path = str(tmp_path / "control.sock")
-        self.server = unix.Server(self.loop, self.path, lambda *words: self.answers(*words))  # noqa: PLW0108
+        self.server = unix.Listener(self.loop, self.path, lambda *words: self.answers(*words))  # noqa: PLW0108
 
     def connect(self, words: bytes = b"") -> socket.socket:
         sock = socket.socket(socket.AF_UNIX)

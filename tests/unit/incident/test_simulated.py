@@ -14,7 +14,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import 
 
 from lvs_agent.control import events
 from lvs_agent.fault_cause import Cause, CauseKind
-from lvs_agent.vrrp.events import FaultCleared, FaultRaised, PlannedStandBy, PlannedTakeOver, Shutdown
+from lvs_agent.vrrp.events import FaultCleared, FaultRaised, PlannedTakeOver, PlannedYield, Shutdown
 from lvs_agent.vrrp.router import Settings
 
 from .journals import BEGIN, VIP, Host
@@ -189,7 +189,7 @@ def test_what_was_asked_for(night):
     night.give("b", PlannedTakeOver())
     night.run(60)
     night.logs["b"].log(60.0, events.REQUEST, "VI_1", "standby", 3600.0)
-    night.give("b", PlannedStandBy())
+    night.give("b", PlannedYield())
     night.run(100)
     changes = night.master_changes(19.99)
     assert [one[1] for one in changes] == ["b", "a", "a", "b"]

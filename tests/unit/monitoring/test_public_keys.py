@@ -19,7 +19,7 @@ from lvs_agent.monitoring import problems
 from lvs_agent.monitoring.public_status import make_public
 
 PRIVATE = {"LastRun.output", "Acquisition.output", "Signed.asked_by", "AskedBy.user", "AskedBy.reason", "AskedBy.time"}
-MASKED = {"LastRun.last", "Check.text", "Failure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
+MASKED = {"LastRun.last", "Check.text", "LastFailure.text", "Event.text", "Config.last_refusal", "ProblemRow.text"}
 MASKED |= {"ProblemRow.cause", "Readiness.obstacle"}
 PUBLIC = {
     "Election": "service server",
@@ -42,8 +42,8 @@ PUBLIC = {
     "Vrrp": "fallback",
     "Check": "check target up has_run failures next successes rise ok age took kind status expired",
     "Load": "weight share moving_to drained most_connections dry_run",
-    "Failure": "check age",
-    "Server": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
+    "LastFailure": "check age",
+    "ServerStatus": "name alive held slow_start configured_weight weight checks label since_seconds transitions "
     "last_failure flapping load runtime_weight backup standby drained traffic reasons limit weight_as_master",
     "DrainingServer": "name connections",
     "DnsPool": "name type error age servers kept draining",
@@ -146,7 +146,7 @@ def served():
         "Acquisition": [routers["acquisitions"]["WEB"]],
         "Readiness": [status["peers"]["here"], partner],
         "Check": real["checks"],
-        "Failure": [real["last_failure"]],
+        "LastFailure": [real["last_failure"]],
         "Event": status["events"],
         "Config": [status["config"]],
         "Signed": signed,

@@ -18,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols.misc import MiscCheck
 from lvs_agent.notify import mail as mails
-from lvs_agent.notify.mail import Mail, Server
+from lvs_agent.notify.mail import Mail, MailServer
 from lvs_agent.notify.scripts import Job, Scripts
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.plan import mail as plan_mail
@@ -147,7 +147,7 @@ class Sink:
     def __init__(self, answers: dict[str, str]) -> None:
         self.answers, self.sessions = answers, []
         self.listener = socket.create_server(("127.0.0.1", 0))
-        self.server = Server("127.0.0.1", str(self.listener.getsockname()[1]), "director.lab", 60)
+        self.server = MailServer("127.0.0.1", str(self.listener.getsockname()[1]), "director.lab", 60)
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
 
@@ -189,7 +189,7 @@ def sink(request: pytest.FixtureRequest) -> Iterator[Sink]:
     sink.listener.close()
 
 
-def mail(server: Server, body: str = "=> text <=", recipients: tuple[str, ...] = ("a@x", "b@x")) -> Mail:
+def mail(server: MailServer, body: str = "=> text <=", recipients: tuple[str, ...] = ("a@x", "b@x")) -> Mail:
     return Mail(server, "me@x", recipients, "[r] subject", body)
 
 
@@ -205,7 +205,7 @@ def test_one_connection_takes_all_and_dots_are_stuffed(sink: Sink) -> None:
 
 def test_many_recipients_stand_on_lines_of_their_own() -> None:
     people = tuple(f"somebody.number{number}@department.example.org" for number in range(40))
-    header = mails.message(mail(Server("x"), recipients=people), "now").partition(b"\r\n\r\n")[0]
+    header = mails.message(mail(MailServer("x"), recipients=people), "now").partition(b"\r\n\r\n")[0]
     lines = header[header.index(b"To: ") :].split(b"\r\n")
     assert max(map(len, lines)) <= 78
     assert [line[:1] for line in lines] == [b"T", *[b" "] * (len(lines) - 1)]
@@ -258,7 +258,7 @@ def test_what_a_server_refuses_is_said(sink: Sink, trouble: dict[str, int], bodi
 
 @pytest.mark.parametrize("words", [{"starttls": True}, {"user": "me", "password": "s3cret"}])
 def test_protection_that_is_not_offered_is_not_done_without(sink: Sink, words: dict[str, object]) -> None:
-    server = Server(sink.server.host, sink.server.port, "director.lab", 60, **words)
+    server = MailServer(sink.server.host, sink.server.port, "director.lab", 60, **words)
     with pytest.raises(OSError, match="not supported"):
         mails.deliver([(mail(server), 0.0)])
     transcript = b"".join(line for session in sink.sessions for line in session)

@@ -10,16 +10,16 @@ from hypothesis import strategies as st
 from pool_entries import table_entries
 
 from lvs_agent.pool import events, state
-from lvs_agent.pool.fail_open import Failure
+from lvs_agent.pool.fail_open import Gravity
 
-PAGE, PORT, FILE = Failure
+PAGE, PORT, FILE = Gravity
 
 
 def make_pool(keys="abc", sorry=None, **of_c):
-    servers = [state.Server(key, inhibit=True, checks=frozenset(Failure)) for key in keys]
+    servers = [state.Server(key, inhibit=True, checks=frozenset(Gravity)) for key in keys]
     servers[-1] = replace(servers[-1], **of_c)
     threshold = 100 if servers[-1].backup else None
-    return state.Pool(tuple(servers), sorry=sorry, failover_threshold=threshold, classify_failure=Failure)
+    return state.Pool(tuple(servers), sorry=sorry, failover_threshold=threshold, classify_failure=Gravity)
 
 
 def list_serving(pool, current):

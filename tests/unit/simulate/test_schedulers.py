@@ -13,14 +13,14 @@ from hypothesis import strategies as st
 
 from lvs_agent.simulate import maglev, schedulers
 from lvs_agent.simulate.outcome import SCHEDULERS, Table, outcome
-from lvs_agent.simulate.servers import Client, DesiredServer, Server, Service, fold, update_list
+from lvs_agent.simulate.servers import Client, DesiredServer, ScheduledServer, Service, fold, update_list
 
 PLAIN = Service()
 
 
 def listed(*weights: int) -> tuple:
     """Servers a, b, c… in the kernel's order."""
-    return tuple(Server(chr(97 + i), 0x0A000001 + i, 80, weight, weight) for i, weight in enumerate(weights))
+    return tuple(ScheduledServer(chr(97 + i), 0x0A000001 + i, 80, weight, weight) for i, weight in enumerate(weights))
 
 
 def many(count: int) -> list:
@@ -101,7 +101,7 @@ def test_sh_finds_a_bucket_by_the_address():
 
 
 def test_without_fallback_the_clients_of_a_drained_server_are_refused():
-    drained = (*listed(1), Server("b", 2, 80, 0, 1), Server("c", 3, 80, 1, 1))
+    drained = (*listed(1), ScheduledServer("b", 2, 80, 0, 1), ScheduledServer("c", 3, 80, 1, 1))
     for scheduler in ("mh", "sh"):
         refused = outcome(scheduler, Table(listed(1, 1, 1)), Table(drained), many(3000)).refused
         assert 800 < refused < 1200
@@ -190,6 +190,6 @@ def test_services_with_the_same_weights_share_one_computation(monkeypatch):
     runs = []
     monkeypatch.setitem(SCHEDULERS, "counted", lambda *args: runs.append(args) or schedulers.connections(*args))
     for number in range(3):
-        table = Table([Server(f"r{number}", number, 80, 1, 1)], Service(address=number))
+        table = Table([ScheduledServer(f"r{number}", number, 80, 1, 1)], Service(address=number))
         assert outcome("counted", table, table, many(5)).before == {f"r{number}": 5}
     assert len(runs) == 1

@@ -292,11 +292,11 @@ def test_a_process_counts_after_its_delays() -> None:
 @pytest.mark.parametrize(
     ("lines", "attribute", "value"),
     [
-        ("nopreempt", "late_stands_by", False),
-        ("nopreempt\ntimer_expired_backup", "late_stands_by", True),
-        ("timer_expired_backup", "late_stands_by", False),
-        ("nopreempt\ntimer_expired_backup 101", "late_stands_by", True),
-        ("nopreempt\ntimer_expired_backup 100", "late_stands_by", True),
+        ("nopreempt", "steps_down_if_late", False),
+        ("nopreempt\ntimer_expired_backup", "steps_down_if_late", True),
+        ("timer_expired_backup", "steps_down_if_late", False),
+        ("nopreempt\ntimer_expired_backup 101", "steps_down_if_late", True),
+        ("nopreempt\ntimer_expired_backup 100", "steps_down_if_late", True),
         ("garp_extra_if 60", "garp_extra", 60.0),
         ("garp_extra_if 60", "garp_extra_addresses", ()),
         ("garp_extra_if all 60", "garp_extra_addresses", (Address(ip("10.0.0.2"), 32, "eth1"),)),

@@ -19,8 +19,8 @@ from lvs_agent.vrrp.events import (
     Notice,
     Notify,
     PlannedEnd,
-    PlannedStandBy,
     PlannedTakeOver,
+    PlannedYield,
     PriorityChanged,
     RemoveAddresses,
     Resume,
@@ -38,7 +38,7 @@ VIP = ("192.0.2.100",)
 LOW, OURS, HIGH = b"\x0a\x00\x00\x01", b"\x0a\x00\x00\x7f", b"\x0a\x00\x00\x80"
 V2 = Settings("v2", 2, 51, 100, 1.0, OURS, VIP)
 T = 1000.0
-ASKS = (PlannedTakeOver(), PlannedStandBy(), PlannedEnd())
+ASKS = (PlannedTakeOver(), PlannedYield(), PlannedEnd())
 
 
 def backup(heard: int = 101, source: bytes = LOW, settings: Settings = V2) -> Router:
@@ -74,7 +74,7 @@ def test_the_old_masters_adverts_meanwhile_are_no_challenge() -> None:
 
 
 def test_a_standby_keeps_the_addresses_until_it_has_heard_somebody() -> None:
-    router, done = steps(master(), PlannedStandBy())
+    router, done = steps(master(), PlannedYield())
     assert done == (SendAdvert(0),)
     assert wake_at(router) == pytest.approx(T + 1.5)  # nothing of the master's is due
     router, done = machine.step(router, AdvertReceived(0, 1.0, LOW), T + 0.3)  # somebody else's farewell
@@ -88,7 +88,7 @@ def test_a_standby_keeps_the_addresses_until_it_has_heard_somebody() -> None:
 
 
 def test_nobody_takes_over() -> None:
-    router, _ = steps(master(replace(V2, garp_master_refresh=60.0)), PlannedStandBy())
+    router, _ = steps(master(replace(V2, garp_master_refresh=60.0)), PlannedYield())
     for number, when in enumerate((T + 1.5, T + 3.0)):
         router, done = machine.step(router, TimerExpired(), when)
         assert (done, router.farewells) == ((SendAdvert(0),), number + 2)
@@ -106,7 +106,7 @@ def test_nobody_takes_over() -> None:
 
 @pytest.mark.parametrize("event", [FaultRaised(LINK), ConfigChanged(replace(V2, advert_int=2.0), 100)])
 def test_a_yielding_master_is_still_one(event) -> None:
-    router, _ = steps(master(), PlannedStandBy(), event)
+    router, _ = steps(master(), PlannedYield(), event)
     assert (router.farewells, router.let_go_at) == (None, None)
     assert router.planned == 1  # the request holds
 
@@ -129,7 +129,7 @@ def test_a_fault_beats_a_request_and_the_request_is_back_after_it() -> None:
     assert (router.state, router.priority) == (State.BACKUP, 254)
 
 
-@pytest.mark.parametrize(("ask", "priority"), [(PlannedTakeOver(), 254), (PlannedStandBy(), 1)])
+@pytest.mark.parametrize(("ask", "priority"), [(PlannedTakeOver(), 254), (PlannedYield(), 1)])
 def test_a_request_from_before_the_start(ask, priority) -> None:
     router, done = steps(create(V2), ask)
     assert (router.state, router.priority, done) == (State.INIT, priority, ())
@@ -147,9 +147,9 @@ def test_a_request_from_before_the_start(ask, priority) -> None:
         (backup(255, LOW), PlannedTakeOver(), "address owner"),
         (master(), PlannedTakeOver(), ""),
         (steps(backup(), FaultRaised(LINK))[0], PlannedTakeOver(), "FAULT: interface eth0 is down"),
-        (steps(backup(), FaultRaised(LINK))[0], PlannedStandBy(), ""),
+        (steps(backup(), FaultRaised(LINK))[0], PlannedYield(), ""),
         (create(V2), PlannedTakeOver(), "INIT"),
-        (backup(settings=replace(V2, priority=255)), PlannedStandBy(), "this host's own"),
+        (backup(settings=replace(V2, priority=255)), PlannedYield(), "this host's own"),
         (backup(settings=replace(V2, priority=255)), PlannedEnd(), ""),
     ],
 )
@@ -179,7 +179,7 @@ def test_a_takeover_of_nobody_is_kept() -> None:
 
 
 def test_a_standby_during_a_hand_back_lasts() -> None:
-    router, _ = steps(backup(150), PlannedTakeOver(), PlannedEnd(), PlannedStandBy())
+    router, _ = steps(backup(150), PlannedTakeOver(), PlannedEnd(), PlannedYield())
     for second in range(1, 10):
         router, _ = steps(router, AdvertReceived(90, 1.0, LOW), now=T + second)
         router, _ = steps(router, TimerExpired(), now=T + second + 0.9)
@@ -190,5 +190,5 @@ def test_a_standby_during_a_hand_back_lasts() -> None:
 def test_an_announcement_that_is_due_during_an_offer_does_not_stay_due(is_brief):
     router = replace(master(), garp_master_at=T + 0.1, garp_extra_at=T + 0.1)
     router = replace(router, settings=replace(V2, garp_extra=10.0))
-    router = machine.step(router, PlannedStandBy(is_brief=is_brief), T)[0]
+    router = machine.step(router, PlannedYield(is_brief=is_brief), T)[0]
     assert wake_at(machine.step(router, TimerExpired(), T + 0.1)[0]) > T + 0.1

@@ -16,7 +16,7 @@ from lvs_agent.vrrp.events import (
     Announce,
     Notice,
     Notify,
-    PlannedStandBy,
+    PlannedYield,
     RemoveAddresses,
     SendAdvert,
     Startup,
@@ -91,13 +91,13 @@ def test_after_a_split_brain_each_member_announces_as_often_as_its_own_block_say
 
 
 def test_a_second_standby_while_yielding_keeps_the_schedule_and_ends_in_standby() -> None:
-    router, effects = machine.step(master(instances(block("V", 51, "priority 100"))["V"]), PlannedStandBy(), T)
+    router, effects = machine.step(master(instances(block("V", 51, "priority 100"))["V"]), PlannedYield(), T)
     assert effects == (SendAdvert(0),)
-    again, effects = machine.step(router, PlannedStandBy(), T + 0.2)
+    again, effects = machine.step(router, PlannedYield(), T + 0.2)
     assert (effects, wake_at(again)) == ((), wake_at(router))
     router = machine.step(again, AdvertReceived(90, 1.0, PEER), T + 0.5)[0]
     router = machine.step(router, TimerExpired(), T + 0.5 + planned.LINGER_TIME)[0]
-    assert (router.state, router.priority, router.reason) == (State.BACKUP, planned.STANDBY, "standby")
+    assert (router.state, router.priority, router.reason) == (State.BACKUP, planned.LOWEST_PRIORITY, "standby")
 
 
 @pytest.mark.parametrize(

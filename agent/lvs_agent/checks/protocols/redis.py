@@ -122,7 +122,7 @@ def _judge_role(fields: dict[str, str]) -> Outcome:
     position = _read_offset(name, fields.get("master_repl_offset", ""))
     if not _is_primary(fields):
         lineage = Lineage(sources=(name,), position=position) if name else None
-        return Outcome(False, "it is a replica", kind=FailureKind.STANDBY, lineage=lineage)
+        return Outcome(False, "it is a replica", kind=FailureKind.REPLICA, lineage=lineage)
     if fields.get("cluster_enabled") == "1":  # each shard has a primary, and sends a client to the right one
         return Outcome(True, "it is a primary of Redis Cluster", is_equal=True)
     former = _get_former_name(fields)

@@ -19,7 +19,7 @@ from ..status_parts import read_services, read_trackers
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Server, Status
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ServerStatus, Status
 
     from ...plan.checks import Service
 
@@ -151,7 +151,9 @@ def _virtual(document: model.Document, service: Service, now: status_types.Servi
     return lines
 
 
-def _real(document: model.Document, above: model.VirtualServer, block: model.RealServer, now: Server) -> list[str]:
+def _real(
+    document: model.Document, above: model.VirtualServer, block: model.RealServer, now: ServerStatus
+) -> list[str]:
     effective_weight = weight(now)
     port = effective.real_server_port(above, block)
     return [

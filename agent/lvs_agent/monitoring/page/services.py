@@ -54,10 +54,10 @@ _COLUMNS = (
 )
 
 
-class Server(NamedTuple):
+class ServerRow(NamedTuple):
     """A real server's status, its state, and what the filter searches: its names and state, and its results."""
 
-    status: status_types.Server
+    status: status_types.ServerStatus
     state: State
     keys: str
     results: str
@@ -69,7 +69,7 @@ class Service(NamedTuple):
 
     status: status_types.Service
     state: State
-    servers: list[Server]
+    servers: list[ServerRow]
 
 
 def read(checker: status_types.Checker, critical: Collection[str]) -> list[Service]:
@@ -85,7 +85,7 @@ def read(checker: status_types.Checker, critical: Collection[str]) -> list[Servi
     return sorted(services, key=lambda service: RANKS[service.state.kind])
 
 
-def _read_server(service: status_types.Service, server: status_types.Server) -> Server:
+def _read_server(service: status_types.Service, server: status_types.ServerStatus) -> ServerRow:
     reasons = read_reasons(server)
     state = judge_server(service, server, reasons)
     names = (name_service(service), *list_drain_names(service["name"]), name_server(server))
@@ -93,7 +93,7 @@ def _read_server(service: status_types.Service, server: status_types.Server) -> 
     keys = " ".join((*names, *list_drain_names(server["name"]), state.word.replace(",", ""), role)).lower()
     texts = [f"{check['check']} {check.get('text', '')}" for check in server["checks"]]
     results = " ".join((*texts, describe_balancing(service), *explain_reasons(service, reasons))).lower()
-    return Server(server, state, f" {keys} ", results, reasons)
+    return ServerRow(server, state, f" {keys} ", results, reasons)
 
 
 def render(services: Sequence[Service], words: Sequence[str]) -> Iterator[Html]:
@@ -124,7 +124,7 @@ def _sharpen(word: str, services: Sequence[Service]) -> str:
     return f"{word} " if _ENDS_WITH_PORT.search(word) else word
 
 
-def _select(servers: list[Server], words: Sequence[str]) -> list[Server]:
+def _select(servers: list[ServerRow], words: Sequence[str]) -> list[ServerRow]:
     for word in words:
         servers = [each for each in servers if word in each.keys or (word[0] != " " and word in each.results)]
     return servers
@@ -145,7 +145,7 @@ def _tally(states: Sequence[State], noun: str) -> str:
     return f"{count(len(states), noun)}, {f'{faults:,}' if faults else 'none'} with a fault"
 
 
-def _render_service(service: Service, shown: Sequence[Server], hidden: Sequence[Server]) -> Html:
+def _render_service(service: Service, shown: Sequence[ServerRow], hidden: Sequence[ServerRow]) -> Html:
     status = service.status
     rows = [(_add_history(server), _list_cells(status, server.status, server.reasons)) for server in shown]
     sorry = status["sorry_server"]
@@ -170,7 +170,7 @@ def _describe_traffic(service: Service) -> str:
 
 
 def _list_cells(
-    service: status_types.Service, server: status_types.Server, reasons: list[ServerReason]
+    service: status_types.Service, server: status_types.ServerStatus, reasons: list[ServerReason]
 ) -> list[object]:
     traffic = server.get("traffic")
     numbers = [f"{traffic[key]:,}" if traffic else "" for key in ("active", "inactive", "cps")]
@@ -188,12 +188,12 @@ def _list_cells(
     return [name, _describe_weight(server), *numbers, *rates, checks]
 
 
-def _add_history(server: Server) -> State:
+def _add_history(server: ServerRow) -> State:
     notes = (describe_time_in_state(server.status, server.state.word), describe_transitions(server.status))
     return server.state._replace(notes=tuple(filter(None, notes)))
 
 
-def _describe_weight(server: status_types.Server) -> Html:
+def _describe_weight(server: status_types.ServerStatus) -> Html:
     weight, full = server["weight"], server.get("runtime_weight", server["configured_weight"])
     if weight is None:
         return note(f"none (set to {full})")

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from .mastership import Mastership
 
 
-class PlannedStandby:
+class DelayedRequests:
     """Passes the operator's requests to `mastership`, in their order. is_linked: the file names another director."""
 
     def __init__(self, mastership: Mastership, is_linked: Callable[[], bool]) -> None:
@@ -49,7 +49,7 @@ class PlannedStandby:
             return messages.PrepareStandby(number)
         return None
 
-    def on_prepared(self, message: messages.StandbyPrepared) -> None:
+    def on_prepared(self, message: messages.SuccessorPrepared) -> None:
         """Take the answer of the peers process."""
         if self._delayed is not None and self._delayed[0] == message.number:
             self._proceed()

@@ -27,7 +27,7 @@ STOP_REQUESTS = 2
 """The numbers up to this one are those of a stop."""
 
 
-class PlannedStandby:
+class StandbyFetch:
     """`send` sends to the parent; `find_answering` gives the directors that answer on the link."""
 
     def __init__(
@@ -37,11 +37,11 @@ class PlannedStandby:
         self.pending: dict[str, Stream] = {}
         """The directors that have not confirmed the last request, with the connection that it was sent on."""
         self._number, self._deadline = STOP_REQUESTS, 0.0
-        self._reply: messages.StandbyPrepared | None = None
+        self._reply: messages.SuccessorPrepared | None = None
 
     def prepare(self, number: int, *, can_hand_over: bool) -> None:
         """Tell the VRRP process when the others have set their filters and fetched."""
-        self._reply = messages.StandbyPrepared(number)
+        self._reply = messages.SuccessorPrepared(number)
         if can_hand_over:
             self.request_fetch()
         else:
