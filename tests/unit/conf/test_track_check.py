@@ -128,8 +128,8 @@ def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
     plans, verdicts = track_checks.plan(reading.document), Verdicts({})
     verdicts.configure(plans, 0.0)
     for condition, result in zip(plans["web"].conditions, (Outcome(unit == "active", unit), answer)):
-        is_standby = plans["web"].replica_signs.match(result)
-        verdicts.record("web", condition, "nonsense", 0.0, success=result.ok, is_standby=is_standby)
+        says_replica = plans["web"].replica_signs.match(result)
+        verdicts.record("web", condition, "nonsense", 0.0, success=result.ok, says_replica=says_replica)
     assert ("web" in verdicts.list_standbys()) is standby
 
 
@@ -208,7 +208,7 @@ def test_a_standby_fails_only_by_its_http_status(option, status, port_is_open, s
     request, port = sorted(plans["web"].conditions, key=lambda condition: condition.label)
     outcome = http.evaluate_response(http.Url("/primary"), status, "", b"")
     verdicts.record(
-        "web", request, outcome.text, 0.0, success=outcome.ok, is_standby=plans["web"].replica_signs.match(outcome)
+        "web", request, outcome.text, 0.0, success=outcome.ok, says_replica=plans["web"].replica_signs.match(outcome)
     )
     verdicts.record("web", port, "some result", 0.0, success=port_is_open)
     assert ("web" in verdicts.list_standbys()) is standby
