@@ -18,10 +18,7 @@ import time
 
 import ipvs_scale
 import stage
-from report.figures import Headline, Target, show
 from stage import ENGINES, VIP, Director, Timing
-
-TARGET_SIZE, TARGET_MEGABYTES = 100, 50
 
 
 def read_memory(director: Director) -> list[float]:
@@ -77,10 +74,6 @@ def main() -> None:
         ours, theirs = (measure(engine, director, size) for engine in ENGINES)
         cells = [cell for one in (ours, theirs) for cell in (f"{one[0]:.1f} / {one[1]:.1f}", str(one[2]))]
         rows.append((f"{size:,}" if size else "a VIP alone", *cells, f"{max(ours[:2]) / max(theirs[:2]):.1f}"))
-        if size == TARGET_SIZE:
-            what, most = f"memory of all processes with {size} servers", max(ours[:2])
-            show(Headline(what, most, max(theirs[:2]), "MB"))
-            show(Target(what, most, TARGET_MEGABYTES, "MB", strict=True))
     head = ("real servers", "lvs-agent, MB: started / reloaded", "processes", "keepalived, MB", "processes")
     print(stage.table((*head, "agent / keepalived"), rows))
 

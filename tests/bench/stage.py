@@ -200,9 +200,10 @@ class Director:
         return processes
 
     def cpu(self) -> float:
-        """Seconds of processor that everything of its session has used."""
+        """Seconds of processor that everything of its session has used, with the scripts that have ended."""
         total = 0.0
-        for folder in self.list_processes():
+        for folder, fields in self.list_processes().items():
+            total += (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
             with suppress(OSError):
                 total += time.clock_gettime(~int(folder.name) << 3 | 2)  # as clock_getcpuclockid(3): ticks are coarse
         return total

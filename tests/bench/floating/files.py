@@ -57,49 +57,58 @@ sock.recv(512)
 
 _TRACKS = {PROXY: {"port": 80, "path": "/health"}, RESOLVER: {"type": "dns"}}
 _SCRIPTS = {PROXY: "/usr/bin/curl -fs --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/health", RESOLVER: "{lookup}"}
-_USUAL = """global_defs {{
-    script_user root
-}}
-vrrp_script application {{
+USUAL_GLOBALS = "global_defs {\n    script_user root\n}\n"
+_USUAL = """vrrp_script application{suffix} {{
     script "{script}"
     interval 2
     fall 2
     rise 2
     weight -20
 }}
-vrrp_instance VI_1 {{
+vrrp_instance VI_{vrid} {{
     state {state}
     interface eth0
-    virtual_router_id 51
+    virtual_router_id {vrid}
     priority {priority}
     advert_int 1
     virtual_ipaddress {{
-        {vip}/24
+        {vip}
     }}
     track_script {{
-        application
+        application{suffix}
     }}
 }}
 """
 
 
+def write_usual_router(number: int, script: str, vip: str, rank: int) -> str:
+    """The script and the instance of one VIP. number: of the VIP; rank: of the host. Both count from 0."""
+    state, priority = ("BACKUP", 101 - rank) if rank else ("MASTER", 110)
+    return _USUAL.format(script=script, state=state, priority=priority, vip=vip, vrid=51 + number, suffix=number or "")
+
+
 def write_usual_file(name: str, application: str, lookup: str) -> str:
     """lookup: the path of the program LOOKUP."""
-    state, priority = ("MASTER", 110) if name == "d1" else ("BACKUP", 100)
-    return _USUAL.format(script=_SCRIPTS[application].format(lookup=lookup), state=state, priority=priority, vip=VIP)
+    script = _SCRIPTS[application].format(lookup=lookup)
+    return USUAL_GLOBALS + write_usual_router(0, script, f"{VIP}/24", list(ADDRESSES).index(name))
+
+
+def render_file(description: dict, name: str, addresses: dict[str, str], engine: str, prefix: int = 24) -> str:
+    """Return a host's file, as the role would write it. addresses: those of all directors on eth0, by name."""
+    description, variables = {**description, "interface": "eth0"}, {}
+    for host, address in addresses.items():
+        eth0 = {"device": "eth0", "ipv4": {"address": address, "prefix": str(prefix)}}
+        facts = {"interfaces": ["eth0"], "eth0": eth0}
+        variables[host] = {"lvs_cluster": description, "lvs_address": address, "ansible_facts": facts}
+    inventory = Inventory({"all": list(addresses), "directors": list(addresses)}, variables.__getitem__)
+    rendering = render.of_host(description, name, inventory, "lvs_cluster", engine)
+    if rendering.errors:
+        raise ValueError("\n".join(rendering.errors))
+    return rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32)
 
 
 def render_short_form(name: str, application: str, *, preempts: bool) -> tuple[str, dict[str, str]]:
     """Return a host's file and its sysctls, as the role would set them."""
-    description = {"vip": f"{VIP}/24", "interface": "eth0", "track": _TRACKS[application]}
-    description.update({"preempt": True} if preempts else {})
-    variables = {}
-    for host, address in ADDRESSES.items():
-        facts = {"interfaces": ["eth0"], "eth0": {"device": "eth0", "ipv4": {"address": address, "prefix": "24"}}}
-        variables[host] = {"lvs_cluster": description, "lvs_address": address, "ansible_facts": facts}
-    inventory = Inventory({"all": list(ADDRESSES), "directors": list(ADDRESSES)}, variables.__getitem__)
-    rendering = render.of_host(description, name, inventory, "lvs_cluster", AGENT)
-    if rendering.errors:
-        raise ValueError("\n".join(rendering.errors))
-    sysctls = director_needs.needs(conf.read(rendering.text, name).document, AGENT).sysctls
-    return rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32), dict(sysctls)
+    description = {"vip": f"{VIP}/24", "track": _TRACKS[application], **({"preempt": True} if preempts else {})}
+    text = render_file(description, name, ADDRESSES, AGENT)
+    return text, dict(director_needs.needs(conf.read(text, name).document, AGENT).sysctls)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-MAX_MINUTES = 65
+MAX_MINUTES = 68
 """For all together. What does not fit is run by hand, and ../results.md names its command."""
 
 
@@ -56,13 +56,12 @@ SECTIONS = (
     Section("many-routers", 100, "vrrp_many.py --interfaces 256", "--interfaces 4"),
     Section("steady", 70, "vrrp_steady.py --minutes 0.2", "--minutes 0.02 --instances 4 --load 0"),
     Section("ipvs", 130, "ipvs_scale.py --sizes 1000,10000", "--sizes 20,40 --reloads 1 --deaths 1"),
-    Section("memory", 100, "memory_total.py --sizes 0,100,1000,10000", "--sizes 0,100"),
+    Section("growth", 330, "agent_growth.py", "--vips 2 --directors 0 --servers 10 --seconds 1"),
     Section("failover", 170, "vrrp_failover.py --rounds 1", "--only v3-0.1 --times 1"),
     Section("takeover", 55, "vrrp_takeover.py --rounds 1 --times 4", "--times 1 --vips 2"),
     Section("checks", 35, "checks_tcp.py --servers 5000 --seconds 5 --rounds 1", "--servers 100 --seconds 2"),
     Section("shared-checks", 40, "checks_shared.py --seconds 5 --rounds 1", "--services 2 --seconds 1"),
     Section("commands", 60, "command_times.py --rounds 1 --play-servers 0", "--servers 2 --only check|own"),
-    Section("growth", 45, "agent_growth.py --rounds 3 --seconds 3", "--sizes 10,20 --rounds 1 --seconds 1"),
     Section("load-agents", 35, "agent_polls.py --rounds 1 --seconds 6", "--servers 10 --seconds 1"),
     Section("storm", 30, "check_storm.py", "--servers 20 --hanging 2"),
     Section("monitoring", 65, "monitoring.py --seconds 2 --questions 3", "--routers 2 --seconds 1 --questions 1"),
