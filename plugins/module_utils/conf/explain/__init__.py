@@ -4,13 +4,29 @@
 
 """Explains each finding by its code, with a wrong and a right example.
 
-The explanations are in the files of this package, as texts in this format: a line `@ code`, the explanation, lines with
-`- ` for the wrong example and lines with `+ ` for the right one.
+Each entry of a catalogue is a line `@ code`, the explanation, and a diff from the wrong example to the right one:
+
+    @ owner-backup
+    An instance with priority 255 is the owner of its addresses, which is never a backup.
+      vrrp_instance VI_1 {
+          ... interface, VRID and VIP
+          state BACKUP
+    -     priority 255
+    +     priority 254
+      }
+
+Only the wrong example has the lines with `- `, only the right one those with `+ `, and both have those with two blanks.
+`... NAME` stands for the lines of that name in bases.py. Users see both examples in full.
 """
 
 from __future__ import annotations
 
+import textwrap
 from dataclasses import dataclass
+from functools import cache
+
+_WRONG, _RIGHT, _BOTH = "- ", "+ ", "  "
+_INCLUDE = "... "
 
 
 @dataclass(frozen=True)
@@ -38,11 +54,13 @@ def explain(code: str) -> Explanation | None:
     return _all().get(code)
 
 
+@cache
 def _all() -> dict[str, Explanation]:
     from . import (  # noqa: PLC0415 - read only when somebody asks
         addresses,
         advice,
         announce,
+        bases,
         checks,
         cluster,
         convert,
@@ -57,6 +75,7 @@ def _all() -> dict[str, Explanation]:
         vrrp,
     )
 
+    shared = _split_entries(bases.BASES)
     explanations: dict[str, Explanation] = {}
     for catalogue in (
         lines,
@@ -75,15 +94,31 @@ def _all() -> dict[str, Explanation]:
         description,
         advice,
     ):
-        for entry in catalogue.CATALOGUE.split("\n@ ")[1:]:
-            one = _entry(entry)
-            explanations[one.code] = one
+        for code, entry in _split_entries(catalogue.CATALOGUE).items():
+            text = " ".join(line for line in entry if not line.startswith((_WRONG, _RIGHT, _BOTH)))
+            bad, good = (_include_bases(_select_side(entry, mark), shared) for mark in (_WRONG, _RIGHT))
+            explanations[code] = Explanation(code, text, bad, good)
     return explanations
 
 
-def _entry(entry: str) -> Explanation:
-    code, *lines = entry.rstrip("\n").split("\n")
-    text = " ".join(line for line in lines if not line.startswith(("- ", "+ ")))
-    bad = "".join(f"{line[2:]}\n" for line in lines if line.startswith("- "))
-    good = "".join(f"{line[2:]}\n" for line in lines if line.startswith("+ "))
-    return Explanation(code, text, bad, good)
+def _split_entries(text: str) -> dict[str, list[str]]:
+    """Return the lines that follow each `@ name`, by that name."""
+    entries = (entry.rstrip("\n").split("\n") for entry in text.split("\n@ ")[1:])
+    return {name: lines for name, *lines in entries}
+
+
+def _select_side(entry: list[str], mark: str) -> list[str]:
+    """Return the lines of the wrong or the right example, without their marks."""
+    return [line[len(mark) :] for line in entry if line.startswith((mark, _BOTH))]
+
+
+def _include_bases(lines: list[str], bases: dict[str, list[str]]) -> str:
+    """Return the lines as a text in which each `... NAME` is replaced by that base, at the same indentation."""
+    text = ""
+    for line in lines:
+        indentation, is_included, name = line.partition(_INCLUDE)
+        if is_included and not indentation.strip():
+            text += textwrap.indent(_include_bases(bases[name], bases), indentation)
+        else:
+            text += f"{line}\n"
+    return text

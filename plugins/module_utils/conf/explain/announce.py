@@ -11,49 +11,31 @@ CATALOGUE = r"""
 Routers spread the connections over all directors, and move some of them when a director comes or goes. The new
 director does not know these connections. With mh or sh it chooses the same real server as the old one, with any other
 scheduler usually another one, which ends the connection.
-- global_defs {
--     @lvs_agent announce_table 9651
-- }
-- virtual_server 10.0.0.1 80 {
--     protocol TCP
+  global_defs {
+      @lvs_agent announce_table 9651
+  }
+  virtual_server 10.0.0.1 80 {
+      protocol TCP
 -     lvs_sched wlc
--     lvs_method DR
--     real_server 10.0.0.11 80 {
--     }
-- }
-+ global_defs {
-+     @lvs_agent announce_table 9651
-+ }
-+ virtual_server 10.0.0.1 80 {
-+     protocol TCP
 +     lvs_sched mh
 +     mh-port
-+     lvs_method DR
-+     real_server 10.0.0.11 80 {
-+     }
-+ }
+      lvs_method DR
+      real_server 10.0.0.11 80 {
+      }
+  }
 
 @ announced-nat
 With NAT, the responses of a real server pass the director that has the connection. Behind several directors there is no
 route back that fits all connections. With DR and TUN the real servers respond to clients directly.
-- global_defs {
--     @lvs_agent announce_table 9651
-- }
-- virtual_server 10.0.0.1 80 {
--     protocol TCP
--     lvs_sched mh
+  global_defs {
+      @lvs_agent announce_table 9651
+  }
+  virtual_server 10.0.0.1 80 {
+      protocol TCP
+      lvs_sched mh
 -     lvs_method NAT
--     real_server 10.0.0.11 80 {
--     }
-- }
-+ global_defs {
-+     @lvs_agent announce_table 9651
-+ }
-+ virtual_server 10.0.0.1 80 {
-+     protocol TCP
-+     lvs_sched mh
 +     lvs_method TUN
-+     real_server 10.0.0.11 80 {
-+     }
-+ }
+      real_server 10.0.0.11 80 {
+      }
+  }
 """

@@ -17,18 +17,15 @@ line, or convert the file that was in use.
 The tool interprets this line differently than one would expect. The converted file does the same as the tool did. If
 you want the other meaning, write the line as the help shows.
 - virtual=10.0.0.1
--         real=10.0.0.2:80 gate
 + virtual=10.0.0.1:80
-+         real=10.0.0.2:80 gate
+          real=10.0.0.2:80 gate
 
 @ carried-differently
 The converted file does almost the same as the tool did. The message describes the difference. With `--to short`, it
 can be a default that the short form has for a keyword which your file leaves out.
-- virtual=10.0.0.1:80
--         real=10.0.0.2:80 gate
+  virtual=10.0.0.1:80
+          real=10.0.0.2:80 gate
 -         httpmethod=HEAD
-+ virtual=10.0.0.1:80
-+         real=10.0.0.2:80 gate
 +         checktype=connect
 
 @ not-carried
@@ -47,11 +44,9 @@ The converted file needs a value that the original does not contain. A value was
 @ kept-as-keywords
 With `--to short`, this block stays in the long form, beside the short form, and does what it did. The message says why
 the short form does not fit it.
-- virtual=10.0.0.1:80
--         real=10.0.0.2:80 gate
+  virtual=10.0.0.1:80
+          real=10.0.0.2:80 gate
 -         checktype=on
-+ virtual=10.0.0.1:80
-+         real=10.0.0.2:80 gate
 +         checktype=connect
 
 @ old-unused

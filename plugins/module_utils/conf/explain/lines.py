@@ -10,55 +10,42 @@ CATALOGUE = r"""
 @ unknown-keyword
 No release of keepalived has this keyword in this block. keepalived reports it and skips the line, and the whole
 block if the line opens one. A typo can therefore disable a setting.
-- global_defs {
+  global_defs {
 -     rooter_id lb1
-- }
-+ global_defs {
 +     router_id lb1
-+ }
+  }
 
 @ agent-word
 lvs-agent has this keyword, but keepalived does not, and would report it as unknown. Put @lvs_agent before it,
 which is keepalived's own prefix for lines that apply to one machine only: keepalived skips such a line, and the
 agent always reads it. Every line of a block needs the prefix, including the closing brace.
 Another spelling, such as @lvs-agent, names a host: both programs skip the line on all other hosts.
-- virtual_server 10.0.0.1 80 {
--     protocol TCP
--     real_server 10.0.0.2 80 {
+  virtual_server 10.0.0.1 80 {
+      protocol TCP
+      real_server 10.0.0.2 80 {
 -         SIMPLETCP_CHECK {
 -             receive "^220 "
 -         }
--     }
-- }
-+ virtual_server 10.0.0.1 80 {
-+     protocol TCP
-+     real_server 10.0.0.2 80 {
 +         @lvs_agent SIMPLETCP_CHECK {
 +         @lvs_agent     receive "^220 "
 +         @lvs_agent }
-+     }
-+ }
+      }
+  }
 
 @ agent-block
 keepalived skips each line with @lvs_agent separately, also lines with braces. If the first line of a block has the
 prefix, all its lines and its closing brace need it too. If the first line has none, the closing brace must have
 none either.
-- virtual_server 10.0.0.1 80 {
--     protocol TCP
--     real_server 10.0.0.2 80 {
--         @lvs_agent SIMPLETCP_CHECK {
+  virtual_server 10.0.0.1 80 {
+      protocol TCP
+      real_server 10.0.0.2 80 {
+          @lvs_agent SIMPLETCP_CHECK {
 -             receive "^220 "
 -         }
--     }
-- }
-+ virtual_server 10.0.0.1 80 {
-+     protocol TCP
-+     real_server 10.0.0.2 80 {
-+         @lvs_agent SIMPLETCP_CHECK {
 +         @lvs_agent     receive "^220 "
 +         @lvs_agent }
-+     }
-+ }
+      }
+  }
 
 @ misplaced-keyword
 The keyword exists, but belongs in another block. Often a brace before it is missing, or there is one too many.
@@ -70,40 +57,32 @@ The keyword exists, but belongs in another block. Often a brace before it is mis
 @ gone-keyword
 Old documentation has this keyword, but keepalived has removed it. keepalived and lvs-agent report it and continue.
 Delete the line.
-- virtual_server 10.0.0.1 80 {
+  virtual_server 10.0.0.1 80 {
 -     nat_mask 255.255.255.0
-- }
-+ virtual_server 10.0.0.1 80 {
 +     lvs_method NAT
-+ }
+  }
 
 @ legacy-keyword
 This is an old spelling that still works. The new keyword has exactly the same meaning, and is the one in the
 documentation.
-- virtual_server 10.0.0.1 80 {
+  virtual_server 10.0.0.1 80 {
 -     lb_algo rr
-- }
-+ virtual_server 10.0.0.1 80 {
 +     lvs_sched rr
-+ }
+  }
 
 @ legacy-value
 This is an old name of a value. keepalived still accepts it, or happens to use a default with the same meaning. For
 example, it does not know state SLAVE and therefore uses BACKUP.
-- vrrp_instance VI_1 {
+  vrrp_instance VI_1 {
 -     state SLAVE
-- }
-+ vrrp_instance VI_1 {
 +     state BACKUP
-+ }
+  }
 
 @ extra-brace
 There is a closing brace without an opening one. Either a block is closed twice, or its first line is wrong.
-- global_defs {
+  global_defs {
+  }
 - }
-- }
-+ global_defs {
-+ }
 
 @ unclosed-block
 A block has no closing brace, so everything after it is read as part of the block. The reported line is derived
@@ -132,14 +111,12 @@ There is an opening brace without a keyword before it.
 
 @ no-block
 The keyword is followed by a block in braces, but it only accepts values on its own line.
-- vrrp_instance VI_1 {
+  vrrp_instance VI_1 {
 -     state {
 -         BACKUP
 -     }
-- }
-+ vrrp_instance VI_1 {
 +     state BACKUP
-+ }
+  }
 
 @ too-deep
 The blocks are nested much deeper than any keyword allows. Closing braces are probably missing.
@@ -149,37 +126,29 @@ The blocks are nested much deeper than any keyword allows. Closing braces are pr
 
 @ open-quote
 A quoted string does not end on its line. keepalived ignores the line, or uses the rest of it as the string.
-- global_defs {
+  global_defs {
 -     router_id "lb1
-- }
-+ global_defs {
 +     router_id "lb1"
-+ }
+  }
 
 @ comment-in-word
 Outside quotes, # and ! start a comment, even within a word. The password pa#ss becomes pa. If another machine has
 it in quotes, the passwords differ. Put the value in quotes.
-- vrrp_instance VI_1 {
--     authentication {
+  vrrp_instance VI_1 {
+      authentication {
 -         auth_pass pa#ss
--     }
-- }
-+ vrrp_instance VI_1 {
-+     authentication {
 +         auth_pass "pa#ss"
-+     }
-+ }
+      }
+  }
 
 @ continued-line
 A backslash at the end of a line only continues definitions ($NAME=...). Otherwise the next line is a separate
 line, in keepalived and in lvs-agent.
-- global_defs {
+  global_defs {
 -     router_id \
 -         lb1
-- }
-+ global_defs {
 +     router_id lb1
-+ }
+  }
 
 @ wrong-encoding
 keepalived cannot read the file, for one of three reasons. If every second byte is NUL, the file was saved as UTF-16,
@@ -192,21 +161,17 @@ line. If it is binary data, you probably meant another file.
 
 @ nul-character
 The line contains a NUL byte, and keepalived ignores it. The file is damaged or was saved as UTF-16.
-- global_defs {
+  global_defs {
 -     router_id l<NUL>b
-- }
-+ global_defs {
 +     router_id lb
-+ }
+  }
 
 @ line-too-long
 keepalived reads lines of up to 1022 characters and ignores longer ones.
-- global_defs {
+  global_defs {
 -     router_id <LONG>
-- }
-+ global_defs {
 +     router_id lb
-+ }
+  }
 
 @ too-large
 The file is larger than 32 MiB and is not read. It is probably not a configuration file.
@@ -216,35 +181,27 @@ The file is larger than 32 MiB and is not read. It is probably not a configurati
 @ undefined-variable
 ${NAME} is not defined: there is no line $NAME=... before it. keepalived does not replace it, and its braces then
 open a block.
-- global_defs {
--     router_id ${NAME}
-- }
 + $NAME=lb1
-+ global_defs {
-+     router_id ${NAME}
-+ }
+  global_defs {
+      router_id ${NAME}
+  }
 
 @ recursive-variable
 A variable contains itself, directly or through other variables. keepalived hangs when it reads this.
 - $A=${A}
-- global_defs {
--     router_id ${A}
-- }
 + $A=lb1
-+ global_defs {
-+     router_id ${A}
-+ }
+  global_defs {
+      router_id ${A}
+  }
 
 @ odd-character
 The line contains a character that looks like another one or is invisible: a byte order mark at the start of the
 file, a no-break space, a typographic quote or a long dash. They often come from editors and web pages. keepalived
 treats them as letters. Inside double quotes they are allowed.
-- global_defs {
+  global_defs {
 -     router_id {left quote}lb1{right quote}
-- }
-+ global_defs {
 +     router_id "lb1"
-+ }
+  }
 
 @ bad-sequence
 ~SEQ(VAR, START, STEP, END) TEXT repeats TEXT with increasing values of VAR; START and STEP are optional. ~SEQx
