@@ -16,6 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand
 from ansible_collections.lvs.cluster.plugins.module_utils.network import SSH_PORTS
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     get_options,
+    has_any,
     has_key,
     is_on,
     override,
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
 
 PATRONI_PORT = 8008
 _BLOCKS = {check.keyword: check for check in model.CHECKS}
-_OF_HOST = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK", "UPSTREAM_CHECK")
+_SHALLOW_CHECKS = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK", "UPSTREAM_CHECK")
 """These can pass without the application, so they cannot take the place of its check."""
 _FRONT_PAGE_STATUSES = ("200-399", 401)
 """Unlike a health page, the front page of a working site may redirect, or ask for a login."""
@@ -38,12 +39,12 @@ _ANY_DNS_RESPONSE = {
 }
 """Asks for the address of localhost, and compares only the ID. DNS_CHECK needs a name that the server has, and
 resolvers and authoritative servers have none in common."""
-_OF_AGENT = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired", "PING_CHECK": "optional"}
-_ACCOUNT = {"login": "login", "password": "passwd"}
+_AGENT_ONLY_OPTIONS = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired", "PING_CHECK": "optional"}
+_ACCOUNT_OPTIONS = {"login": "login", "password": "passwd"}
 UPSTREAM_TIMERS = {"delay_loop": 10, "warmup": 1, "connect_timeout": 5, "retry": 2, "delay_before_retry": 1}
 """Each of these queries goes upstream, where it can be slow or get lost."""
 TRACKED_UPSTREAM_TIMERS = {word: UPSTREAM_TIMERS[word] for word in ("delay_loop", "connect_timeout")}
-_OPTIONS = {
+_DESTINATIONS = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
     "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.fallback_name"),
@@ -52,18 +53,20 @@ _OPTIONS = {
     "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
     "database": ("PGSQL_CHECK.database", "MYSQL_CHECK.database"),
 }
-"""Where each key ends up."""
+"""The options of the long form into which each key goes."""
 
 
 def is_removed(word: str, written: Block) -> bool:
-    """Return whether the user has taken away a check of the type."""
-    return habits.truth(written[word]) is False if word in written else "checks" in written
+    """Return whether the user has taken away a check of the type: with `false`, or with a whole list of `checks`."""
+    if word in written:
+        return habits.truth(written[word]) is False
+    return "checks" in written
 
 
 def list_own_checks(written: Block) -> list[str]:
     """Return the keywords of the user's checks of the application."""
-    own = [word for word in CHECKS if word in written and word not in _OF_HOST]
-    return [word for word in own if habits.truth(written[word]) is not False]
+    named = [word for word in CHECKS if word in written and word not in _SHALLOW_CHECKS]
+    return [word for word in named if not is_removed(word, written)]
 
 
 def ask_for_page(word: str, written: Block) -> Block:
@@ -73,37 +76,41 @@ def ask_for_page(word: str, written: Block) -> Block:
         url["status_code"] = written["status_code"]
     elif "path" not in written:
         url["status_code"] = list(_FRONT_PAGE_STATUSES)
-    # The name can also stand in the check, or in a real server.
-    has_name = word == "SSL_GET" and (has_key(written, "virtualhost") or has_key(written, "sni_name"))
-    return {word: {"enable_sni": True, "reject_expired": True, "url": [url]} if has_name else {"url": [url]}}
+    names_site = has_key(written, "virtualhost", "sni_name")  # also in the check, or in a real server
+    if word == "SSL_GET" and names_site:
+        return {word: {"enable_sni": True, "reject_expired": True, "url": [url]}}
+    return {word: {"url": [url]}}
 
 
 def ask_for_name(word: str, written: Block) -> Block:
-    """Return the check of a DNS server."""
+    """Return the check of a DNS server: the user's query, or else one to which any response will do."""
     if "query" in written:
         return {word: {"type": "A", "name": written["query"]}}
-    return {} if word in written else {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
+    has_own_check = word in written
+    return {} if has_own_check else {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
 
 
 def ask_udp_port(word: str, written: Block) -> Block:
-    """Return the checks of any UDP server. A closed port refuses the datagram, but a dead host does not."""
-    return {} if has_option(written, word, "require_reply") else {word: {}, "PING_CHECK": {"optional": True}}
+    """Return the checks of any UDP server. A closed port refuses the datagram, but a dead host only misses a ping."""
+    expects_reply = has_option(written, word, "require_reply")
+    return {} if expects_reply else {word: {}, "PING_CHECK": {"optional": True}}
 
 
 def ask_with_account(word: str, written: Block) -> Block:
     """Return a check that needs nothing but an account, if the server has any."""
-    return {word: {option: written[key] for key, option in _ACCOUNT.items() if key in written}}
+    return {word: {option: written[key] for key, option in _ACCOUNT_OPTIONS.items() if key in written}}
 
 
 def make_upstream_check(application_check: Block, written: Block, timers: Block) -> Block:
     """Return the check that finds a resolver without an upstream, unless the user has replaced the type's query."""
-    if not application_check or "checks" in written:
+    is_replaced = not application_check or "checks" in written
+    if is_replaced:
         return {}
-    options = dict(timers)
-    for word in options.keys() & written.keys():  # the service's timers can only make it gentler
+    options = {"fallback_name": written["query"], **timers} if "query" in written else dict(timers)
+    for word in timers.keys() & written.keys():  # the service's timers can only make it gentler
         if isinstance(written[word], (int, float)):
-            options[word] = max(options[word], written[word])
-    return {"UPSTREAM_CHECK": {"fallback_name": written["query"], **options} if "query" in written else options}
+            options[word] = max(timers[word], written[word])
+    return {"UPSTREAM_CHECK": options}
 
 
 def spare_upstream(conditions: Block, written: Block) -> Block:
@@ -111,7 +118,7 @@ def spare_upstream(conditions: Block, written: Block) -> Block:
 
     A query for localhost, which needs no response, still finds a closed port at the usual interval.
     """
-    if "query" not in written or not written.keys().isdisjoint(("interval", "UDP_CHECK")):
+    if "query" not in written or has_any(written, "interval", "UDP_CHECK"):
         return conditions
     query = {**conditions["DNS_CHECK"], "delay_loop": 1}
     return {**conditions, "DNS_CHECK": query, "UDP_CHECK": {"payload": _ANY_DNS_RESPONSE["payload"]}}
@@ -119,13 +126,14 @@ def spare_upstream(conditions: Block, written: Block) -> Block:
 
 def drop_agent_options(checks: Block) -> None:
     """Remove from the checks of a type what keepalived does not know."""
-    for word, option in _OF_AGENT.items():
+    for word, option in _AGENT_ONLY_OPTIONS.items():
         checks.get(word, {}).pop(option, None)
 
 
-def make_host_check(port: object) -> Block:
-    """Return the options that a TCP_CHECK of this port needs with the agent."""
-    return {"half_open": True} if str(port) in map(str, SSH_PORTS) else {}
+def choose_tcp_options(port: object) -> Block:
+    """Return the options that the agent's TCP_CHECK of this port needs. An SSH server must not see the connection."""
+    is_ssh = str(port) in map(str, SSH_PORTS)
+    return {"half_open": True} if is_ssh else {}
 
 
 def has_option(written: Block, word: str, option: str) -> bool:
@@ -137,10 +145,13 @@ def ask_database(query: str, word: str, written: Block) -> Block:
     """Return the checks that find the primary. query: gives a row only on a server that accepts writes."""
     keywords: Block = {}
     if is_on(written.get("patroni")):
-        get = choose_patroni_check(written)
+        page_check = choose_patroni_check(written)
         page = {"connect_port": _get_patroni_port(written), "url": [{"path": "/primary"}]}
-        keywords.update({get: page if get == "SSL_GET" else {**page, "tls_fallback": True}, "standby_status": 503})
-    if "login" in written or has_option(written, word, "login"):
+        if page_check == "HTTP_GET":
+            page["tls_fallback"] = True
+        keywords.update({page_check: page, "standby_status": 503})
+    has_account = "login" in written or has_option(written, word, "login")
+    if has_account:
         check = {"login": written.get("login"), "request": query}
         if "password" in written:
             check["passwd"] = written["password"]
@@ -151,16 +162,17 @@ def ask_database(query: str, word: str, written: Block) -> Block:
 
 
 def _get_patroni_port(written: Block) -> object:
+    """Return the port of Patroni's REST API. The key `patroni` is either true or that port."""
     return PATRONI_PORT if habits.truth(written["patroni"]) else written["patroni"]
 
 
 def choose_patroni_check(written: Block) -> str:
-    """Return the keyword of the check that asks Patroni: the user's SSL_GET, unless that names another place."""
-    own = list_own_checks(written)
-    if "SSL_GET" not in own or "HTTP_GET" in own:
-        return "HTTP_GET"
+    """Return the keyword of the check that asks Patroni: the user's SSL_GET, unless that asks something else."""
+    own_checks = list_own_checks(written)
     options, port = get_options(written, "SSL_GET"), _get_patroni_port(written)
-    return "HTTP_GET" if "connect_ip" in options or str(options.get("connect_port", port)) != str(port) else "SSL_GET"
+    has_only_tls = "SSL_GET" in own_checks and "HTTP_GET" not in own_checks
+    asks_elsewhere = "connect_ip" in options or str(options.get("connect_port", port)) != str(port)
+    return "SSL_GET" if has_only_tls and not asks_elsewhere else "HTTP_GET"
 
 
 def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
@@ -174,10 +186,11 @@ def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
             del merged[word]
         elif isinstance(options, dict):
             merged[word] = override(defaults[word], options, _BLOCKS[word])
-        elif options is None or habits.truth(options):
+        elif options is None or habits.truth(options):  # the check is only named, or switched on
             merged[word] = defaults[word]
     for word in ("HTTP_GET", "SSL_GET"):
-        if word not in defaults and isinstance(written.get(word), dict):
+        is_added_by_user = word not in defaults and isinstance(written.get(word), dict)
+        if is_added_by_user:
             merged[word] = override({"url": [{"path": "/"}]}, written[word], _BLOCKS[word])
     return merged
 
@@ -186,13 +199,14 @@ def set_port(keywords: Block, port: object) -> Block:
     """Return the keywords with this port in each check that needs one."""
     completed = dict(keywords)
     for word, block in _BLOCKS.items():
-        if isinstance(keywords.get(word), dict) and issubclass(block, model.NetworkCheck) and word != "PING_CHECK":
+        needs_port = issubclass(block, model.NetworkCheck) and word != "PING_CHECK"
+        if needs_port and isinstance(keywords.get(word), dict):
             completed[word] = override({"connect_port": port}, keywords[word], block)
     return completed
 
 
 def note_places(reading: Reading, written: Block, path: str, long_path: str) -> None:
     """Let the findings about a check's options point to the keys that they come from."""
-    for key in written.keys() & _OPTIONS.keys():
-        for option in _OPTIONS[key]:
+    for key in written.keys() & _DESTINATIONS.keys():
+        for option in _DESTINATIONS[key]:
             reading.places[f"{long_path}.{option}"] = f"{path}.{key}"

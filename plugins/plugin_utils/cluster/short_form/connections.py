@@ -15,7 +15,11 @@ from typing import TYPE_CHECKING
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.failover import PROMPT_MAXLEN
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks, list_members
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import get_options, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    get_settings,
+    is_on,
+    replace_settings,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
@@ -27,52 +31,60 @@ IDLE_TIMEOUT = 7800
 
 def needs_hash(config: Block) -> bool:
     """Return whether clients can move to a director that has no means to learn their connections."""
-    settings = get_options(config, "global_defs")
-    if "announce" in config or "announce_table" in settings:
-        return True
+    settings = get_settings(config)
     instances = list_blocks(config, "vrrp_instance")
+    is_announced = "announce" in config or "announce_table" in settings
+    if is_announced:
+        return True
     if not instances:
         return False
-    if not is_on(config.get("peer_link")) or habits.truth(settings.get("lvs_sync_daemon", True)) is False:
+    is_sync_off = habits.truth(settings.get("lvs_sync_daemon", True)) is False
+    if is_sync_off or not is_on(config.get("peer_link")):
         return True
     # Without multicast the peer link brings the connections, but only to a director that has no clients of its own.
+    lacks_multicast = any(is_on(instance.get("unicast_peer")) for instance in instances)
+    return lacks_multicast and _may_serve_at_once(config, instances)
+
+
+def _may_serve_at_once(config: Block, instances: Sequence[Block]) -> bool:
+    """Return whether several directors can have clients at the same time."""
     names = {str(instance.get("name")) for instance in instances}
     is_one_group = any(names.issubset(list_members(group)) for group in list_blocks(config, "vrrp_sync_group"))
-    move_apart = len(instances) > 1 and not is_one_group
-    all_serve = move_apart or any(is_on(instance.get("active_active")) for instance in instances)
-    return all_serve and any(is_on(instance.get("unicast_peer")) for instance in instances)
+    can_move_apart = len(instances) > 1 and not is_one_group
+    return can_move_apart or any(is_on(instance.get("active_active")) for instance in instances)
 
 
 def add_settings(config: Block, kinds: Sequence[ServiceType]) -> None:
     """Complete global_defs if some TCP service depends on its entries. kinds: the types of `services`."""
+    if not kinds:
+        return
     blocks = list_blocks(config, "virtual_server")
     tcp_blocks = [block for block in blocks if str(block.get("protocol", "TCP")).upper() == "TCP"]
-    needs_entries = not all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks)
-    # Only a client that has an entry can be reset when its primary fails.
-    if not kinds or not (needs_entries or any(is_on(block.get("one_primary")) for block in tcp_blocks)):
-        return
-    if needs_entries and ("lvs_sync_daemon" in get_options(config, "global_defs") or _derives_sync_daemon(config)):
+    needs_entries_to_forward = not all(is_on(block.get("sloppy_tcp")) for block in tcp_blocks)
+    needs_entries_to_reset = any(is_on(block.get("one_primary")) for block in tcp_blocks)
+    if needs_entries_to_forward and _has_sync_daemon(config):
         _add_options(config, "lvs_sync_daemon", {"maxlen": PROMPT_MAXLEN})
     # The timeout holds for all services, and keeps the entries of vanished clients too. Web sites have many of those.
-    if any(kind.has_idle_clients for kind in kinds):
+    has_idle_clients = any(kind.has_idle_clients for kind in kinds)
+    if has_idle_clients and (needs_entries_to_forward or needs_entries_to_reset):
         _add_options(config, "lvs_timeouts", {"tcp": IDLE_TIMEOUT})
 
 
 def _add_options(config: Block, keyword: str, options: Block) -> None:
     """Give a keyword of global_defs the options that the user has left out. The reader judges all other values."""
-    settings = config.get("global_defs") or {}
-    if not isinstance(settings, dict):
-        return
+    settings = get_settings(config)
     written = settings.get(keyword, {})
+    is_line_of_options = isinstance(written, str) and bool(written.strip()) and habits.truth(written) is None
     if isinstance(written, dict):
-        config["global_defs"] = {**settings, keyword: {**options, **written}}
-    elif isinstance(written, str) and written.strip() and habits.truth(written) is None:
+        replace_settings(config, {**settings, keyword: {**options, **written}})
+    elif is_line_of_options:
         missing = [f"{word} {value}" for word, value in options.items() if word not in written.split()]
-        config["global_defs"] = {**settings, keyword: " ".join([written, *missing])}
+        replace_settings(config, {**settings, keyword: " ".join([written, *missing])})
 
 
-def _derives_sync_daemon(config: Block) -> bool:
-    """As peer_link.py decides."""
+def _has_sync_daemon(config: Block) -> bool:
+    """Return whether global_defs has lvs_sync_daemon, or will get it from peer_link.py."""
     instances = list_blocks(config, "vrrp_instance")
-    has_own = any("lvs_sync_daemon_interface" in instance for instance in instances)
-    return is_on(config.get("peer_link")) and bool(instances) and not has_own
+    is_set_in_instance = any("lvs_sync_daemon_interface" in instance for instance in instances)
+    is_derived = is_on(config.get("peer_link")) and bool(instances) and not is_set_in_instance
+    return is_derived or "lvs_sync_daemon" in get_settings(config)

@@ -31,15 +31,20 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
+    get_settings,
+    has_any,
     has_key,
+    is_on,
     list_keywords,
+    replace_settings,
 )
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import Service
 
 _LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
-_SCRIPT_KEYS = frozenset(
+_KEYS_WITH_COMMAND = frozenset(
     key
     for block in (
         model.GlobalDefs,
@@ -72,31 +77,42 @@ def expand(description: Block, path: str, *, has_keepalived: bool, lacks_nft: bo
         return Expansion(description, [], {}, [])
     reading = Reading(path, has_keepalived=has_keepalived)
     config, common = _split_keywords(reading, description)
-    addresses = vips.read_vips(reading, description, "vip", common)
+    for_clients = vips.read_vips(reading, description, "vip", common)
     gateways = vips.read_vips(reading, description, "gateway", common)
-    if not addresses and not reading.findings and not description.keys().isdisjoint(("vip", "gateway", "track")):
+    needs_vip = has_any(description, "vip", "gateway", "track")
+    if needs_vip and not for_clients and not reading.errors:
         reading.refuse("missing-keyword", f"{path}.vip", "the cluster has no VIP", "write `vip: ADDRESS`")
-    wanted = services.read_services(reading, description.get("services"), [str(vip.address) for vip in addresses])
-    if addresses or list_blocks(config, "vrrp_instance"):
+    wanted = services.read_services(reading, description.get("services"), [str(vip.address) for vip in for_clients])
+
+    if for_clients or list_blocks(config, "vrrp_instance"):
         config = {"peer_link": True, **config}
     if "conntrack_sync" in description:
         _add_conntrack_sync(reading, config, description["conntrack_sync"])
-    if addresses:
-        every = [*addresses, *gateways]
-        balanced = services.find_balanced(wanted, config, [vip.address for vip in every])
-        with_snat = services.find_balanced(wanted, config, [vip.address for vip in every], having="snat")
-        marked = [
-            vip._replace(is_balanced=vip.address in balanced, has_snat=vip.address in with_snat, lacks_nft=lacks_nft)
-            for vip in every
-        ]
-        routers.add_routers(reading, config, description, vips.join(marked) if gateways else marked)
+    if for_clients:
+        all_vips = _mark_balanced([*for_clients, *gateways], wanted, config, lacks_nft=lacks_nft)
+        routers.add_routers(reading, config, description, vips.make_alike(all_vips) if gateways else all_vips)
     for service in wanted:
         services.add_service(reading, config, service, "NAT" if gateways else "DR")
     connections.add_settings(config, [service.kind for service in wanted])
     _secure_scripts(config, description)
-    derived = [str(vip.address) for vip in (*addresses, *gateways) if "virtual_router_id" not in vip.keywords]
-    warnings = list(dict.fromkeys(reading.warnings))
-    return Expansion(config, list(dict.fromkeys(reading.findings)), reading.places, derived, warnings)
+
+    derived_vrids = [str(vip.address) for vip in (*for_clients, *gateways) if "virtual_router_id" not in vip.keywords]
+    errors, warnings = list(dict.fromkeys(reading.errors)), list(dict.fromkeys(reading.warnings))
+    return Expansion(config, errors, reading.places, derived_vrids, warnings)
+
+
+def _mark_balanced(
+    all_vips: Sequence[vips.Vip], wanted: Sequence[Service], config: Block, *, lacks_nft: bool
+) -> list[vips.Vip]:
+    """Return the VIPs, each with the facts about what is balanced on it."""
+    addresses = [vip.address for vip in all_vips]
+    blocks = services.list_virtual_servers(wanted, config)
+    balanced = services.find_used_vips(blocks, config, addresses)
+    with_snat = services.find_used_vips([block for block in blocks if is_on(block.get("snat"))], config, addresses)
+    return [
+        vip._replace(is_balanced=vip.address in balanced, has_snat=vip.address in with_snat, lacks_nft=lacks_nft)
+        for vip in all_vips
+    ]
 
 
 def _secure_scripts(config: Block, description: Block) -> None:
@@ -104,18 +120,16 @@ def _secure_scripts(config: Block, description: Block) -> None:
 
     With enable_script_security, a script needs a user, so root is named. Whoever writes that keyword also decides that.
     """
-    settings = config.get("global_defs") or {}
-    has_scripts = has_key(description, "MISC_CHECK", *_SCRIPT_KEYS)
-    if has_scripts and isinstance(settings, dict) and "enable_script_security" not in settings:
-        config["global_defs"] = {"enable_script_security": True, "script_user": "root", **settings}
+    settings = get_settings(config)
+    has_scripts = has_key(description, "MISC_CHECK", *_KEYS_WITH_COMMAND)
+    if has_scripts and "enable_script_security" not in settings:
+        replace_settings(config, {"enable_script_security": True, "script_user": "root", **settings})
 
 
 def _add_conntrack_sync(reading: Reading, config: Block, value: object) -> None:
     """Pass the key on to global_defs, whose rules judge it."""
-    settings = config.get("global_defs") or {}
-    if isinstance(settings, dict):
-        config["global_defs"] = {"conntrack_sync": value, **settings}
-        reading.places[f"{reading.root}.global_defs.conntrack_sync"] = f"{reading.root}.conntrack_sync"
+    replace_settings(config, {"conntrack_sync": value, **get_settings(config)})
+    reading.places[f"{reading.root}.global_defs.conntrack_sync"] = f"{reading.root}.conntrack_sync"
 
 
 def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:

@@ -22,6 +22,8 @@ class _Template(str):
 
 
 class _Dumper(yaml.SafeDumper):
+    """Writes templates so that Ansible evaluates them, and all other texts so that it does not."""
+
     def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002 - PyYAML's name
         return True
 
@@ -32,7 +34,7 @@ class _Dumper(yaml.SafeDumper):
             text = "".join(data)  # Ansible has subclasses
             return self.represent_scalar("!unsafe", text) if _is_template(text) else self.represent_str(text)
         if isinstance(data, (int, float)) and not isinstance(data, bool):
-            return super().represent_data(data + 0)
+            return super().represent_data(data + 0)  # a plain number, for the same reason
         return super().represent_data(data)
 
 
@@ -48,8 +50,9 @@ def restore_templates(written: object, evaluated: object, *, is_secret: bool = F
         }
     if isinstance(written, list) and isinstance(evaluated, list) and len(written) == len(evaluated):
         return [restore_templates(*pair, is_secret=is_secret) for pair in zip(written, evaluated)]
-    if is_secret and isinstance(written, str) and _is_template(written) and str(evaluated) not in written:
-        return _Template("".join(written))
+    if is_secret and isinstance(written, str) and _is_template(written):
+        reveals_secret = str(evaluated) in written
+        return evaluated if reveals_secret else _Template("".join(written))
     return evaluated
 
 
@@ -60,6 +63,7 @@ def format_variables(variables: Mapping[str, object]) -> str:
 
 
 def _hide_secrets(value: object, *, is_secret: bool) -> object:
+    """Return the value with _HIDDEN in place of each secret that has no template."""
     if isinstance(value, dict):
         return {key: _hide_secrets(part, is_secret=is_secret or _has_secret(key)) for key, part in value.items()}
     if isinstance(value, list):
@@ -68,6 +72,7 @@ def _hide_secrets(value: object, *, is_secret: bool) -> object:
 
 
 def _has_secret(key: str) -> bool:
+    """Return whether the value of this key is a secret, in the singular or the plural."""
     return not masking.keys().isdisjoint((key, f"{key}s", key.removesuffix("s")))
 
 

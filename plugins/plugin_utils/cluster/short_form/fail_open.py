@@ -39,7 +39,7 @@ _PLAIN_UNIT = re.compile(
 _DATABASES = re.compile(r"postgres|pgsql|patroni|mysql|maria|redis|valkey|mongo")
 _WITH_ONE_ACTIVE_HOST = re.compile(rf"{_DATABASES.pattern}|drbd|vault")
 _WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
-_ROLE = re.compile(
+_ROLE_WORD = re.compile(
     r"(is)?(primary|master|leader|active|replica|standby|slave|role|promoted?|rw|(read)?writ(e|er|e?able)|readonly)"
 )
 _PART_OF_ROLE = re.compile(
@@ -54,42 +54,54 @@ _PLAIN_KEYS = frozenset(
 
 
 class Guess(NamedTuple):
-    """The kind of a check whose user has not named it."""
+    """Whether a check is one of health or of a role, if its user has not said it."""
 
     is_of_health: bool
     doubt: str = ""
     """The key, `unit`, `port` or `path`, of which only the user knows whether it stands for a role."""
 
 
-_HEALTH, _ROLE_CHECK = Guess(is_of_health=True), Guess(is_of_health=False)
+_OF_HEALTH, _OF_ROLE = Guess(is_of_health=True), Guess(is_of_health=False)
 
 
-def guess_kind(track: Block, programs: Sequence[object] = ()) -> Guess:
+def guess_purpose(track: Block, programs: Sequence[object] = ()) -> Guess:
     """Return whether a check is one of health. programs: the units and processes that are tracked with it."""
+    if "process" in track:  # a program mostly has its unit's name
+        return Guess(all(guess_purpose({"unit": name}).is_of_health for name in habits.as_list(track["process"])))
     kind = find_type(track)
     page = str(track.get("path", ""))
-    if (kind is not None and kind.has_primary) or not _PLAIN_KEYS.issuperset(track) or _names_role(page):
-        return _ROLE_CHECK
+    asks_for_primary = kind is not None and kind.has_primary
+    has_unknown_condition = not _PLAIN_KEYS.issuperset(track)
+    if asks_for_primary or has_unknown_condition or _names_role(page):
+        return _OF_ROLE
     if "unit" in track and not _is_known_program(track["unit"]):
-        return _ROLE_CHECK if _runs_on_one_host(str(track["unit"])) else Guess(is_of_health=False, doubt="unit")
+        return _OF_ROLE if _runs_on_one_host(str(track["unit"])) else Guess(is_of_health=False, doubt="unit")
     if kind is None or kind.is_resolver:
-        return _HEALTH
-    is_page_of_known_program = bool(programs) and all(map(_is_known_program, programs))
-    if _may_name_role(page) or not (is_page_of_known_program or _PLAIN_PAGE.fullmatch(page)):
+        return _OF_HEALTH
+    if not _is_health_page(page, programs):
         return Guess(is_of_health=False, doubt="path")
-    return _HEALTH if str(track.get("port", kind.port)) in _PLAIN_PORTS else Guess(is_of_health=False, doubt="port")
+    is_plain_port = str(track.get("port", kind.port)) in _PLAIN_PORTS
+    return _OF_HEALTH if is_plain_port else Guess(is_of_health=False, doubt="port")
+
+
+def _is_health_page(page: str, programs: Sequence[object]) -> bool:
+    """Return whether a page is known to stand for health: by its name, or by the programs that may serve it."""
+    is_of_known_program = bool(programs) and all(map(_is_known_program, programs))
+    has_plain_name = bool(_PLAIN_PAGE.fullmatch(page))
+    return (is_of_known_program or has_plain_name) and not _may_name_role(page)
 
 
 def names_database(track: Block) -> bool:
     """Return whether the unit, the process or the port is that of a database. A proxy may have that port too."""
     if "unit" in track and _is_known_program(track["unit"]):
         return False
-    ports = [str(kind.port) for kind in TYPES.values() if kind.has_primary]
+    has_database_port = str(track.get("port")) in [str(kind.port) for kind in TYPES.values() if kind.has_primary]
     programs = habits.as_list(track.get("unit", track.get("process")))
-    return str(track.get("port")) in ports or any(_DATABASES.search(str(program)) for program in programs)
+    return has_database_port or any(_DATABASES.search(str(program)) for program in programs)
 
 
 def _is_known_program(name: object) -> bool:
+    """Return whether this unit or process is known to do the same on every host, as a proxy does."""
     return bool(_PLAIN_UNIT.fullmatch(track_check.unit_name(str(name))))
 
 
@@ -103,11 +115,13 @@ def _runs_on_one_host(unit: str) -> bool:
 
 
 def _list_words(text: str) -> list[str]:
+    """Return the words of a name or a path in lower case. /isPrimary has `is` and `primary`."""
     return [word.lower() for word in _WORD.findall(text)]
 
 
 def _names_role(text: str) -> bool:
-    return any(_ROLE.fullmatch(word) for word in _list_words(text))
+    """Return whether a whole word of the text is a role, such as `primary`."""
+    return any(_ROLE_WORD.fullmatch(word) for word in _list_words(text))
 
 
 def _may_name_role(page: str) -> bool:

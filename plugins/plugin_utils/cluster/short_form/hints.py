@@ -24,21 +24,21 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading
 
-_OF_CHECK = {
+_CHECK_SYNONYMS = {
     "path": ("url", "uri", "page", "health_check", "check_path"),
     "login": ("user", "username"),
     "password": ("passwd", "pass"),
     "database": ("db", "dbname"),
     "status_code": ("status", "expect"),
 }
-_OF_CLUSTER = {
+_CLUSTER_SYNONYMS = {
     "services": ("service",),
     "vip": ("vips", "address", "ip", "virtual_ip", "floating_ip"),
     "virtual_router_id": ("vrid",),
     "track": ("check", "health_check"),
 }
-_OF_SERVICE = {
-    **_OF_CHECK,
+_SERVICE_SYNONYMS = {
+    **_CHECK_SYNONYMS,
     "real_servers": ("servers", "backends", "backend", "members", "hosts", "pool", "upstreams"),
     "virtualhost": ("host", "hostname", "server_name", "domain", "sni"),
     "lvs_sched": ("scheduler", "algorithm", "balance"),
@@ -46,15 +46,15 @@ _OF_SERVICE = {
     "persistence_timeout": ("sticky", "persistence"),
     "snmp_name": ("name",),
 }
-_OF_TRACK = {
-    **_OF_CHECK,
+_TRACK_SYNONYMS = {
+    **_CHECK_SYNONYMS,
     "unit": ("service", "services", "systemd", "daemon"),
     "script": ("command", "cmd"),
     "process": ("processes", "track_process"),
     "interface": ("interfaces", "dev", "track_interface"),
     "ping": ("ping_node", "ping_nodes", "gateway"),
 }
-_OF_VIP = {"address": ("ip", "vip"), "virtual_router_id": ("vrid",), "dev": ("device",)}
+_VIP_SYNONYMS = {"address": ("ip", "vip"), "virtual_router_id": ("vrid",), "dev": ("device",)}
 FOR_ADDRESS_OPTIONS = (
     "`vip` takes only an address and `dev`. For an option such as `label`, write the instance under vrrp_instances,"
     " with the address in its virtual_ipaddress"
@@ -63,22 +63,29 @@ _ADDRESS_OPTIONS = frozenset(("label", "brd", "broadcast", "scope", "peer", "nop
 _CHECKS = {check.keyword: check for check in model.CHECKS}
 
 
-def check_keys(reading: Reading, written: Block, path: str, own: Collection[str], others: Collection[str]) -> None:
-    """Refuse misspelt keys, and empty ones among `own`. The reader explains a keyword in the wrong block."""
+def check_keys(
+    reading: Reading, written: Block, path: str, short_keys: Collection[str], long_keys: Collection[str]
+) -> None:
+    """Refuse unknown keys, and keys of the short form without a value.
+
+    short_keys, long_keys: what this place takes of each form. short_keys is one of the tables of keys.py.
+    """
     for key, value in written.items():
-        if key in own:
+        if key in short_keys:
             if value is None or habits.is_blank(value):
                 reading.refuse("empty-value", f"{path}.{key}", "it has no value", "write one, or remove the key")
-        elif key in others or key in GONE:
             continue
-        elif remedy := _advise_on_key(key, written, own):
-            code = "misplaced-keyword" if key in homes() else "unknown-keyword"
+        if key in long_keys or key in GONE:
+            continue
+        is_of_other_block = key in homes()
+        if remedy := _advise_on_key(key, written, short_keys):
+            code = "misplaced-keyword" if is_of_other_block else "unknown-keyword"
             reading.refuse(code, f"{path}.{key}", f"there is no '{key}' here", remedy)
-        elif key not in homes():
-            # In {password: a,b}, YAML takes the end of the secret for a key.
-            shown = "..." if value is None and "password" in written else mask_key(key)
-            meant = nearest(key, (*own, *others))
-            remedy = f"did you mean '{meant}'?" if meant else f"write {', '.join(own)}, or a long-form keyword"
+        elif not is_of_other_block:  # or the reader of the long form names that block
+            may_be_secret = value is None and "password" in written  # in {password: a,b}, YAML takes b for a key
+            shown = "..." if may_be_secret else mask_key(key)
+            meant = nearest(key, (*short_keys, *long_keys))
+            remedy = f"did you mean '{meant}'?" if meant else _offer_keys(short_keys)
             reading.refuse("unknown-keyword", f"{path}.{shown}", f"there is no '{shown}' here", remedy)
 
 
@@ -87,53 +94,54 @@ def has_address_option(words: Collection[str]) -> bool:
     return not _ADDRESS_OPTIONS.isdisjoint(words)
 
 
-def _advise_on_key(key: str, written: Block, own: Collection[str]) -> str:
-    """Return the remedy for a key that a place does not take, or '' if the long form's is right.
-
-    own: the keys of that place in keys.py.
-    """
-    if own is keys.OF_CLUSTER:
-        return _find_synonym(key, _OF_CLUSTER) or _advise_beside_vip(key)
-    if own is keys.OF_VIP:
-        return FOR_ADDRESS_OPTIONS if has_address_option([key]) else _find_synonym(key, _OF_VIP)
-    is_service = own is keys.OF_SERVICE
-    remedy = _find_synonym(key, _OF_SERVICE if is_service else _OF_TRACK) or _advise_on_option(key, written)
-    if not remedy and _has_key(model.VrrpInstance, key):
+def _advise_on_key(key: str, written: Block, short_keys: Collection[str]) -> str:
+    """Return the remedy for a key that the place with these keys does not take, or '' if the long form's is right."""
+    if short_keys is keys.OF_CLUSTER:
+        return _suggest_synonym(key, _CLUSTER_SYNONYMS) or _advise_beside_vip(key)
+    if short_keys is keys.OF_VIP:
+        return FOR_ADDRESS_OPTIONS if has_address_option([key]) else _suggest_synonym(key, _VIP_SYNONYMS)
+    synonyms = _SERVICE_SYNONYMS if short_keys is keys.OF_SERVICE else _TRACK_SYNONYMS
+    if remedy := _suggest_synonym(key, synonyms) or _advise_on_option(key, written):
+        return remedy
+    if _takes_key(model.VrrpInstance, key):
         return "it belongs beside `vip`"
-    is_foreign = key in homes() and all(home in (*_CHECKS, "host") for home in homes()[key])
-    return remedy or (f"write {', '.join(own)}, or a long-form keyword" if is_foreign else "")
+    is_only_of_other_checks = key in homes() and all(home in (*_CHECKS, "host") for home in homes()[key])
+    return _offer_keys(short_keys) if is_only_of_other_checks else ""
 
 
-def _find_synonym(key: str, synonyms: dict[str, tuple[str, ...]]) -> str:
+def _offer_keys(short_keys: Collection[str]) -> str:
+    return f"write {', '.join(short_keys)}, or a long-form keyword"
+
+
+def _suggest_synonym(key: str, synonyms: dict[str, tuple[str, ...]]) -> str:
+    """Return a remedy that names our key for another tool's word, or ''."""
     return next((f"did you mean '{meant}'?" for meant, words in synonyms.items() if key in words), "")
 
 
-def _has_key(block: type, key: str) -> bool:
+def _takes_key(block: type, key: str) -> bool:
     return key in find_keys(block).by_name
 
 
 def _advise_beside_vip(key: str) -> str:
-    if _has_key(model.VrrpInstance, key) or _has_key(model.GlobalDefs, key):
+    """Return where a key belongs that stands beside `vip`, or '' if the long form's remedy is right."""
+    if _takes_key(model.VrrpInstance, key) or _takes_key(model.GlobalDefs, key):
         return ""
     if key in ("unit", "script"):
         return f"it belongs in `track`: track: {{{key}: ...}}"
-    if key in keys.OF_SERVICE or _has_key(model.VirtualServer, key):
-        other = ", or for a floating IP in `track`" if key in keys.OF_TRACK else ""
-        return f"it belongs in each item of `services`{other}"
+    if key in keys.OF_SERVICE or _takes_key(model.VirtualServer, key):
+        or_in_track = ", or for a floating IP in `track`" if key in keys.OF_TRACK else ""
+        return f"it belongs in each item of `services`{or_in_track}"
     return ""
 
 
 def _advise_on_option(key: str, written: Block) -> str:
     """Return where an option of the checks goes: first to those that the user has written, then to the type's."""
     kind = find_type({"type": "http" if "path" in written else "tcp", **written})
-    words = [
-        *(word for word in _CHECKS if word in written),
-        *([kind.check] if kind and kind.check else []),
-        "TCP_CHECK",
-    ]
-    for word in words:
-        if _has_key(_CHECKS[word], key):
+    of_user = [word for word in _CHECKS if word in written]
+    of_type = [kind.check] if kind and kind.check else []
+    for word in (*of_user, *of_type, "TCP_CHECK"):
+        if _takes_key(_CHECKS[word], key):
             return f"it is an option of the check: {word}: {{{key}: ...}}"
-        if issubclass(_CHECKS[word], model.HttpGet) and _has_key(model.SslUrl, key):
+        if issubclass(_CHECKS[word], model.HttpGet) and _takes_key(model.SslUrl, key):
             return f"it is an option of the page: {word}: {{url: [{{path: PATH, {key}: ...}}]}}"
     return ""

@@ -12,7 +12,7 @@ import re
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import get_options, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import get_options, has_any, is_on
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
@@ -36,11 +36,11 @@ def has_one_primary(kind: ServiceType | None, written: Block, *, has_keepalived:
     """Return whether a service or a track follows one primary."""
     if "one_primary" in written:
         return is_on(written["one_primary"])
-    if has_keepalived or kind is None or any(is_on(written.get(key)) for key in _OTHER_RULES):
+    has_other_rule = any(is_on(written.get(key)) for key in _OTHER_RULES)
+    has_other_scheduler = written.get("lvs_sched", "fo") != "fo"
+    if kind is None or has_keepalived or has_other_rule or has_other_scheduler:
         return False
-    if written.get("lvs_sched", "fo") != "fo":
-        return False
-    return _asks_like_its_type(kind, written) or _asks_for_primary(written)
+    return _type_asks_for_primary(kind, written) or _user_asks_for_primary(written)
 
 
 def limit_wrong_replies(written: Block, word: str) -> Block:
@@ -48,25 +48,34 @@ def limit_wrong_replies(written: Block, word: str) -> Block:
     return {word: 1} if get_options(written, "SIMPLETCP_CHECK") else {}
 
 
-def _asks_like_its_type(kind: ServiceType, written: Block) -> bool:
-    """The user's own query or page may ask for a replica, or for a healthy node of a cluster."""
-    if not kind.has_primary or any(get_options(written, word).get("url") for word in ("HTTP_GET", "SSL_GET")):
+def _type_asks_for_primary(kind: ServiceType, written: Block) -> bool:
+    """Return whether the type's question for the primary is asked, and the user has not replaced it.
+
+    The user's own query or page may ask for a replica, or for a healthy node of a cluster.
+    """
+    has_own_page = any(get_options(written, word).get("url") for word in ("HTTP_GET", "SSL_GET"))
+    if not kind.has_primary or has_own_page:
         return False
+    if is_on(written.get("patroni")):
+        return True
     options = get_options(written, kind.check)
-    if "request" in options or habits.truth(written.get(kind.check, True)) is False:
-        return is_on(written.get("patroni"))
-    return not kind.needs_login or "login" in written or "login" in options or is_on(written.get("patroni"))
+    is_query_replaced = "request" in options or habits.truth(written.get(kind.check, True)) is False
+    can_ask = not kind.needs_login or "login" in written or "login" in options
+    return can_ask and not is_query_replaced
 
 
-def _asks_for_primary(written: Block) -> bool:
-    """A page counts only on a port of its own: on that of the clients, /master may be any page of a site."""
+def _user_asks_for_primary(written: Block) -> bool:
+    """Return whether the user's check expects Redis's `role:master`, or requests one of Patroni's pages for a primary.
+
+    A page counts only on a port of its own: on that of the clients, /master may be any page of a site.
+    """
     if "role:master" in str(get_options(written, "SIMPLETCP_CHECK").get("receive")):
         return True
-    paths = (
-        [] if "real_servers" in written or "real_server" in written or "dns_pool" in written else [written.get("path")]
-    )
+    is_service = has_any(written, "real_servers", "real_server", "dns_pool")
+    pages = [] if is_service else [written.get("path")]
     for word in ("HTTP_GET", "SSL_GET"):
         options = get_options(written, word)
-        if options.get("connect_port", written.get("port")) != written.get("port"):
-            paths += [url.get("path") for url in habits.as_list(options.get("url")) if isinstance(url, dict)]
-    return any(_PRIMARY_PAGE.fullmatch(str(path)) for path in paths)
+        has_own_port = "connect_port" in options and options["connect_port"] != written.get("port")
+        if has_own_port:
+            pages += [url.get("path") for url in habits.as_list(options.get("url")) if isinstance(url, dict)]
+    return any(_PRIMARY_PAGE.fullmatch(str(page)) for page in pages)

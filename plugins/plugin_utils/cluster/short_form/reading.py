@@ -16,18 +16,21 @@ if TYPE_CHECKING:
 
 
 class Reading:
-    """root: the name of the variable. places: the path in the short form, by the path in the long form."""
+    """The errors and warnings of one expansion, and what all its parts need to know.
+
+    root: the name of the variable. places: the path in the short form, by the path in the long form.
+    """
 
     def __init__(self, root: str, *, has_keepalived: bool) -> None:
         self.root = root
         self.has_keepalived = has_keepalived
-        self.findings: list[Finding] = []
+        self.errors: list[Finding] = []
         self.warnings: list[Finding] = []
         self.places: dict[str, str] = {}
 
     def refuse(self, code: str, path: str, message: str, remedy: str) -> None:
         """Add an error."""
-        self.findings.append(Finding(ERROR, code, message, remedy, path=path))
+        self.errors.append(Finding(ERROR, code, message, remedy, path=path))
 
     def warn(self, code: str, path: str, message: str, remedy: str) -> None:
         """Add a warning."""
@@ -58,22 +61,23 @@ def list_keywords(block: type) -> list[str]:
 
 def override(defaults: Block, written: Block, block: type) -> Block:
     """Return the defaults with the user's keywords in their place, however these are spelt."""
-    replaced = respell(written, block)
+    respelt = respell(written, block)
     merged = {**defaults, **written}
     for key in defaults.keys() - written.keys():
-        if _get_attribute(key, block) in replaced:
+        if _get_usual_spelling(key, block) in respelt:
             del merged[key]
     return merged
 
 
-def _get_attribute(key: str, block: type) -> str:
+def _get_usual_spelling(key: str, block: type) -> str:
+    """Return the one name of a keyword of this block. A check or an unknown key stays as it is."""
     keyword, check, _is_legacy = find_keys(block).by_name.get(key, (None, None, False))
     return keyword.attribute if keyword and not check else key
 
 
 def respell(written: Block, block: type) -> Block:
     """Return the keywords under their one name, such as lvs_sched for lb_algo. The long form keeps the user's."""
-    return {_get_attribute(key, block): value for key, value in written.items()}
+    return {_get_usual_spelling(key, block): value for key, value in written.items()}
 
 
 def get_options(written: Block, word: str) -> Block:
@@ -82,10 +86,26 @@ def get_options(written: Block, word: str) -> Block:
     return options if isinstance(options, dict) else {}
 
 
+def get_settings(config: Block) -> Block:
+    """Return the keywords of global_defs."""
+    return get_options(config, "global_defs")
+
+
+def replace_settings(config: Block, settings: Block) -> None:
+    """Replace the keywords of global_defs. If the user's are no mapping, they stay, so that the reader refuses them."""
+    if isinstance(config.get("global_defs") or {}, dict):
+        config["global_defs"] = settings
+
+
+def has_any(written: Block, *keys: str) -> bool:
+    """Return whether the mapping itself has one of these keys, with any value."""
+    return not written.keys().isdisjoint(keys)
+
+
 def has_key(value: object, *keys: str) -> bool:
     """Return whether a mapping, or any mapping inside it, has one of these keys."""
     if isinstance(value, dict):
-        return not value.keys().isdisjoint(keys) or has_key(list(value.values()), *keys)
+        return has_any(value, *keys) or has_key(list(value.values()), *keys)
     return isinstance(value, (list, tuple)) and any(has_key(part, *keys) for part in value)
 
 

@@ -18,7 +18,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.suggest import ne
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import BY_ORDER, OF_CHECK, Block
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, has_any, is_on
 
 Keywords = Mapping[str, object]
 
@@ -47,9 +47,20 @@ class ServiceType(NamedTuple):
 
     def make_checks(self, written: Block) -> Block:
         """Return its check with the keywords that belong to it, unless the user has chosen another kind of check."""
-        own = checks.list_own_checks(written)
-        is_replaced = own and self.check not in own and written.keys().isdisjoint(self.check_keys)
-        return {} if self.ask is None or is_replaced else self.ask(self.check, written)
+        own_checks = checks.list_own_checks(written)
+        is_wanted = not own_checks or self.check in own_checks or has_any(written, *self.check_keys)
+        return self.ask(self.check, written) if self.ask and is_wanted else {}
+
+
+class Service(NamedTuple):
+    """An item of `services`, for one port of its list."""
+
+    kind: ServiceType
+    written: Block
+    path: str
+    heads: list[tuple[Block, str]]
+    """The key `address` of each of its virtual servers, with the place that it comes from."""
+    has_one_primary: bool
 
 
 _HASH: Keywords = {"lvs_sched": "mh", "mh_port": True, "mh_fallback": True}
@@ -130,13 +141,7 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
     """Return the type that a block names, and refuse the keys that do not fit it."""
     name = str(written.get("type", "")).lower()
     if name not in TYPES:
-        meant = nearest(name, tuple(TYPES))
-        remedy = f"did you mean '{meant}'?" if meant else f"write one of {', '.join(TYPES)}"
-        if name:
-            message = f"{quote_value(written['type'])} is not a type of service"
-            reading.refuse("bad-value", f"{path}.type", message, remedy)
-        else:
-            reading.refuse("missing-keyword", f"{path}.type", "this required key is missing", remedy)
+        _refuse_type(reading, name, written, path)
         return None
     kind = TYPES[name]
     for key in OF_CHECK:
@@ -147,17 +152,26 @@ def read_type(reading: Reading, written: Block, path: str) -> ServiceType | None
             word = checks.choose_patroni_check(written) if key == "patroni" else kind.check
             _require_check_of_key(reading, word, written, f"{path}.{key}")
     _warn_of_replaced_keys(reading, kind.check, written, path)
+    has_other_check = any(word != kind.check for word in checks.list_own_checks(written))
     if kind.needs_login:
         _require_primary_check(reading, kind, written, path)
-    elif (
-        reading.has_keepalived and kind.check in _AGENT_CHECKS and checks.list_own_checks(written) in ([], [kind.check])
-    ):
+    elif reading.has_keepalived and kind.check in _AGENT_CHECKS and not has_other_check:
         _refuse_keepalived(reading, kind, path)
     return kind
 
 
+def _refuse_type(reading: Reading, name: str, written: Block, path: str) -> None:
+    """Refuse a type that is unknown or missing. name: the user's, in lower case."""
+    meant = nearest(name, tuple(TYPES))
+    remedy = f"did you mean '{meant}'?" if meant else f"write one of {', '.join(TYPES)}"
+    if name:
+        reading.refuse("bad-value", f"{path}.type", f"{quote_value(written['type'])} is not a type of service", remedy)
+    else:
+        reading.refuse("missing-keyword", f"{path}.type", "this required key is missing", remedy)
+
+
 def _warn_of_replaced_keys(reading: Reading, word: str, written: Block, path: str) -> None:
-    """A `url` of the user's replaces the type's whole list, into which `path` and `status_code` go."""
+    """Warn of `path` and `status_code` if the user's `url` replaces the type's whole list, into which they go."""
     if checks.has_option(written, word, "url") or checks.has_option(written, word, "urls"):
         for key in ("path", "status_code"):
             if key in written:
@@ -166,7 +180,7 @@ def _warn_of_replaced_keys(reading: Reading, word: str, written: Block, path: st
 
 
 def _require_check_of_key(reading: Reading, word: str, written: Block, path: str) -> None:
-    """A key such as `login` must not lose its check in silence."""
+    """Refuse a key such as `login` if the user has removed the check `word`, which it is for."""
     if checks.is_removed(word, written):
         cause = f"`{word}: false`" if word in written else "`checks`"
         remedy = "remove one of them. Further checks can stand beside `type`, each under its own keyword"
@@ -174,28 +188,32 @@ def _require_check_of_key(reading: Reading, word: str, written: Block, path: str
 
 
 def _require_primary_check(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
-    """A check that passes on a replica would send it the writes."""
-    own = checks.list_own_checks(written)
-    has_patroni = is_on(written.get("patroni"))
-    ways = "`patroni: true`, or " if "patroni" in kind.check_keys else ""
-    if reading.has_keepalived and ("login" in written or own == [kind.check] or not (own or has_patroni)):
-        _refuse_keepalived(reading, kind, path, ways)
-    elif "login" not in written and ("password" in written or "database" in written):
-        reading.refuse(
-            "missing-keyword", f"{path}.login", "this required key is missing", "add the account's name as `login`"
-        )
-    elif not own and "login" not in written and not has_patroni:
+    """Refuse a database whose checks cannot tell the primary from a replica, which would then get the writes."""
+    own_checks = checks.list_own_checks(written)
+    has_login = "login" in written
+    has_no_way = not (has_login or own_checks or is_on(written.get("patroni")))
+    needs_agent = has_login or own_checks == [kind.check]
+    or_patroni = "`patroni: true`, or " if "patroni" in kind.check_keys else ""
+    if reading.has_keepalived and (needs_agent or has_no_way):
+        _refuse_keepalived(reading, kind, path, or_patroni)
+    elif has_any(written, "password", "database") and not has_login:
+        remedy = "add the account's name as `login`"
+        reading.refuse("missing-keyword", f"{path}.login", "this required key is missing", remedy)
+    elif has_no_way:
         remedy = (
-            f"add {ways}the `login` and `password` of any account. If every server may get writes, add"
+            f"add {or_patroni}the `login` and `password` of any account. If every server may get writes, add"
             f" `{kind.check}: {{}}`"
         )
         reading.refuse("missing-keyword", path, "the check needs a way to tell the primary from a replica", remedy)
 
 
 def _refuse_keepalived(reading: Reading, kind: ServiceType, path: str, other_ways: str = "") -> None:
+    """Refuse a type whose check only the agent runs. other_ways: further remedies, with `or` at their end."""
     harm = "a replica would get the writes" if kind.has_primary else "a failed server would keep its clients"
     message = f"keepalived does not run {kind.check}, so {harm}"
-    own_check = "in place of `type` a `script`" if ".track" in path else "a MISC_CHECK"
+    is_track = ".track" in path
+    own_check = "in place of `type` a `script`" if is_track else "a MISC_CHECK"
+
     wanted = "the primary" if kind.has_primary else "a working server"
     remedy = f"use director_engine: agent, or {other_ways}{own_check} that passes only on {wanted}"
     reading.refuse("agent-only", path, message, remedy)

@@ -30,16 +30,23 @@ _REMEDIES = {
 def find_error(description: Block, path: str, known: Inventory) -> Finding | None:
     """Return the error at the item that has the largest share, or None if the file may fit."""
     for key, remedy in _REMEDIES.items():
-        for item, place in list_items(description.get(key), f"{path}.{key}"):
+        for item, item_path in list_items(description.get(key), f"{path}.{key}"):
             if isinstance(item, dict) and len(habits.as_list(item.get("port"))) > MAX_PORTS:
-                return Finding(ERROR, "too-large", f"`port` lists more than {MAX_PORTS:,} ports", remedy, path=place)
-    sizes = {}
-    for service, place in list_items(description.get("services"), f"{path}.services"):
-        if isinstance(service, dict):
-            vips = habits.as_list(service.get("address") or service.get("vip") or description.get("vip"))
-            count = len(vips) * max(1, len(habits.as_list(service.get("port"))))
-            sizes[place] = count * (_SERVICE_SIZE + _SERVER_SIZE * count_servers(service, known))
+                message = f"`port` lists more than {MAX_PORTS:,} ports"
+                return Finding(ERROR, "too-large", message, remedy, path=item_path)
+    sizes = {
+        item_path: _estimate_size(service, description, known)
+        for service, item_path in list_items(description.get("services"), f"{path}.services")
+        if isinstance(service, dict)
+    }
     if sum(sizes.values()) <= MAX_TEXT_SIZE:
         return None
     message = f"each port gets a virtual server, so keepalived.conf would pass its limit of {MAX_TEXT_SIZE >> 20} MiB"
     return Finding(ERROR, "too-large", message, _REMEDIES["services"], path=max(sizes, key=sizes.__getitem__))
+
+
+def _estimate_size(service: Block, description: Block, known: Inventory) -> int:
+    """Return the fewest bytes that an item of `services` needs in the file."""
+    vips = habits.as_list(service.get("address") or service.get("vip") or description.get("vip"))
+    port_count = max(1, len(habits.as_list(service.get("port"))))
+    return len(vips) * port_count * (_SERVICE_SIZE + _SERVER_SIZE * count_servers(service, known))

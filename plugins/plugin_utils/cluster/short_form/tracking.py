@@ -18,8 +18,14 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     keys,
     primaries,
 )
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading, has_key, is_on
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
+    Reading,
+    has_any,
+    has_key,
+    is_on,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
+    ServiceType,
     read_type,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
@@ -49,42 +55,54 @@ def add_trackers(
     """
     keywords: Block = {}
     for number, track in enumerate(tracks, 1):
-        own_name = name if number == 1 else f"{name}_{number}"
+        block_name = name if number == 1 else f"{name}_{number}"
         if track.host_key:
-            _extend(keywords, host_tracks.add_tracker(reading, config, track, own_name))
-            continue
-        defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
-        may_guess = is_service_address and not reading.has_keepalived and "client_port" not in track.written
-        if may_guess and (port := _find_client_port(track)):
-            defaults.update(client_port=port, client_port_guessed=True)
-        kind = track.kind
-        may_elect = may_yield and "weight" not in track.written and not track.fails_open
-        if may_elect and primaries.has_one_primary(kind, track.written, has_keepalived=reading.has_keepalived):
-            defaults["one_primary"] = True
-        written = {**track.written, **{key: value for key, value in defaults.items() if key not in track.written}}
-        _extend(keywords, _add_tracker(reading, config, track, written, own_name))
+            added = host_tracks.add_tracker(reading, config, track, block_name)
+        else:
+            completed = _add_defaults(reading, track, may_yield=may_yield, is_service_address=is_service_address)
+            added = _add_tracker(reading, config, track, completed, block_name)
+        for word, value in added.items():
+            keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
     return keywords
 
 
-def _extend(keywords: Block, more: Block) -> None:
-    for word, value in more.items():
-        keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
+def _add_defaults(reading: Reading, track: Track, *, may_yield: bool, is_service_address: bool) -> Block:
+    """Return the keys of a track, and after them the defaults for its failure, its clients' port and its election."""
+    written = track.written
+    defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
+    may_guess_port = is_service_address and not reading.has_keepalived and "client_port" not in written
+    if may_guess_port and (port := _find_client_port(track)):
+        defaults.update(client_port=port, client_port_guessed=True)
+    may_elect = may_yield and "weight" not in written and not track.fails_open
+    if may_elect and primaries.has_one_primary(track.kind, written, has_keepalived=reading.has_keepalived):
+        defaults["one_primary"] = True
+    return {**written, **{key: value for key, value in defaults.items() if key not in written}}
 
 
 def adapt_to_units(reading: Reading, track: Track, units: Sequence[str]) -> Track:
-    """Beside `run`, a port or one of its units is asked only on the holder, and so stands for no role."""
+    """Return the track as one that fails open if it asks a port, or one of the units of `run`.
+
+    Those work only on the holder of the VIP, and so stand for no role.
+    """
     written, kind = track.written, track.kind
-    if not units or track.fails_open is not None or not written.keys().isdisjoint(("yield_on_failure", "weight")):
+    has_user_decided = track.fails_open is not None or has_any(written, "yield_on_failure", "weight")
+    if not units or has_user_decided:
         return track
     if "script" in written:
         message = "every host must pass this script before it gets the VIP, although only the holder runs the units"
         remedy = "add `fail_open: true` to `track` if the script asks those units, or else `fail_open: false`"
         reading.warn("track-fails-closed", f"{track.path}.script", message, remedy)
         return track
-    if is_on(written.get("one_primary")) or (kind is not None and kind.has_primary):
+    if _asks_for_primary(kind, written):
         return track
-    is_of_units = track_check.unit_name(str(written.get("unit"))) in map(track_check.unit_name, units)
-    return track._replace(fails_open=True) if is_of_units or kind is not None else track
+    asks_port = kind is not None
+    asks_unit_of_run = track_check.unit_name(str(written.get("unit"))) in map(track_check.unit_name, units)
+    return track._replace(fails_open=True) if asks_port or asks_unit_of_run else track
+
+
+def _asks_for_primary(kind: ServiceType | None, written: Block) -> bool:
+    """Return whether a check has the type of a database, or `one_primary`."""
+    return is_on(written.get("one_primary")) or (kind is not None and kind.has_primary)
 
 
 def has_weight(reading: Reading, track: Track) -> bool:
@@ -108,16 +126,16 @@ def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Bl
     """Return the keywords that make a check fail open, if it should. Without them, a failure is a FAULT."""
     if reading.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
         return {"weight": host_tracks.FAIL_OPEN_WEIGHT} if track.fails_open else {}
-    if track.fails_open is None and "yield_on_failure" not in track.written:
-        if not may_yield or "weight" in track.written:
-            return {}
-        if key := track.guess.doubt:
-            message = (
-                f"this {key} may stand for a role such as the primary, so no host has the VIP while it fails on all,"
-                " and a move ends its connections"
-            )
-            remedy = "add `fail_open: true` to `track` if all hosts may serve at once, or else `fail_open: false`"
-            reading.warn("track-fails-closed", f"{track.path}.{key}", message, remedy)
+    is_guessed = track.fails_open is None and "yield_on_failure" not in track.written
+    if is_guessed and (not may_yield or "weight" in track.written):
+        return {}
+    if is_guessed and (key := track.guess.doubt):
+        message = (
+            f"this {key} may stand for a role such as the primary, so no host has the VIP while it fails on all,"
+            " and a move ends its connections"
+        )
+        remedy = "add `fail_open: true` to `track` if all hosts may serve at once, or else `fail_open: false`"
+        reading.warn("track-fails-closed", f"{track.path}.{key}", message, remedy)
     return _YIELDING if track.is_of_health else {}
 
 
@@ -128,57 +146,66 @@ def _find_client_port(track: Track) -> object:
     return track.written.get("port", track.kind.port)
 
 
-def _add_tracker(reading: Reading, config: Block, track: Track, written: Block, name: str) -> Block:
-    """written: the track with its defaults. A script beside a database asks for no role, unless the user says so."""
-    conditions, path = {key: value for key, value in written.items() if key != "script"}, track.path
-    keywords = {} if SCRIPT_KEYS.issuperset(conditions) else _add_conditions(reading, config, conditions, path, name)
-    if "script" in written:
-        if is_on(written.get("one_primary")):
-            keywords["reset_connections"] = True
-        script_keys = SCRIPT_KEYS if "one_primary" in track.written else SCRIPT_KEYS - {"one_primary", "same_data"}
-        options = {key: value for key, value in written.items() if key in script_keys}
-        script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{written.get('name', name)}_script"}
-        reading.append_block(config, "vrrp_script", script, path)
-        keywords.setdefault("track_script", []).append(script["name"])
+def _add_tracker(reading: Reading, config: Block, track: Track, completed: Block, name: str) -> Block:
+    """Add the blocks for a track's conditions and its `script`. Returns the keywords that the instances get for them.
+
+    completed: the keys of the track with its defaults.
+    """
+    without_script = {key: value for key, value in completed.items() if key != "script"}
+    has_conditions = not SCRIPT_KEYS.issuperset(without_script)
+    keywords = _add_conditions(reading, config, without_script, track.path, name) if has_conditions else {}
+    if "script" not in completed:
+        return keywords
+    if is_on(completed.get("one_primary")):
+        keywords["reset_connections"] = True
+    # A script beside a database asks for no role, unless the user says so.
+    script_keys = SCRIPT_KEYS if "one_primary" in track.written else SCRIPT_KEYS - {"one_primary", "same_data"}
+    options = {key: value for key, value in completed.items() if key in script_keys}
+    script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{completed.get('name', name)}_script"}
+    reading.append_block(config, "vrrp_script", script, track.path)
+    keywords.setdefault("track_script", []).append(script["name"])
     return keywords
 
 
 def _add_conditions(reading: Reading, config: Block, written: Block, path: str, name: str) -> Block:
-    defaults: Block = {"name": name, **_TIMERS}
-    of_instance: Block = {}
-    kind = None if written.keys().isdisjoint(keys.OF_TRACK) else read_type(reading, written, path)
+    """Add a vrrp_track_check, or for keepalived scripts. Returns the keywords that the instances get for them."""
+    kind = read_type(reading, written, path) if has_any(written, *keys.OF_TRACK) else None
+    is_database = kind is not None and _asks_for_primary(kind, written)
+    defaults: Block = {"name": name, **(_DATABASE_TIMERS if is_database else _TIMERS)}
+    if is_database and is_on(written.get("one_primary")):
+        defaults.update(primaries.limit_wrong_replies(written, "timeout"))
     if kind is not None:
-        port = written.get("port", kind.port)
-        if port is None:
-            reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", "add the port")
-        conditions = kind.make_checks(written)
-        conditions.pop("PING_CHECK", None)
-        if kind.check in written:
-            conditions.setdefault(kind.check, {})
-        if "DNS_CHECK" in conditions and not reading.has_keepalived:
-            conditions = checks.spare_upstream(conditions, written)
-        if kind.is_resolver and is_on(written.get("yield_on_failure")):  # or all hosts would give up the VIP together
-            conditions.update(checks.make_upstream_check(conditions, written, checks.TRACKED_UPSTREAM_TIMERS))
-        if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
-            conditions["TCP_CHECK"] = checks.make_host_check(port)
-        if kind.has_primary or is_on(written.get("one_primary")):
-            defaults = {"name": name, **_DATABASE_TIMERS}
-            defaults.update(
-                primaries.limit_wrong_replies(written, "timeout") if is_on(written.get("one_primary")) else {}
-            )
-            of_instance["reset_connections"] = True
-        defaults.update(checks.set_port(conditions, port))
-    own = {key: value for key, value in written.items() if key not in keys.OF_TRACK}
-    block = checks.merge_keywords(defaults, own, model.VrrpTrackCheck)
+        defaults.update(_make_conditions(reading, kind, written, path))
+    keywords = {key: value for key, value in written.items() if key not in keys.OF_TRACK}
+    block = checks.merge_keywords(defaults, keywords, model.VrrpTrackCheck)
     if "port" in written:
         block = checks.set_port(block, written["port"])
     if reading.has_keepalived and _fits_scripts(block, written):
-        return {"track_script": _add_scripts(reading, config, block, own, path)}
+        return {"track_script": _add_scripts(reading, config, block, keywords, path)}
     long_path = reading.append_block(config, "vrrp_track_check", block, path)
     checks.note_places(reading, written, path, long_path)
-    for word in defaults.keys() - own.keys():
+    for word in defaults.keys() - keywords.keys():
         reading.places.setdefault(f"{long_path}.{word}.connect_port", f"{path}.port")
-    return {**of_instance, "track_check": [block["name"]]}
+    on_move = {"reset_connections": True} if is_database else {}
+    return {**on_move, "track_check": [block["name"]]}
+
+
+def _make_conditions(reading: Reading, kind: ServiceType, written: Block, path: str) -> Block:
+    """Return the checks that a type has for a port on this host."""
+    port = written.get("port", kind.port)
+    if port is None:
+        reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", "add the port")
+    conditions = kind.make_checks(written)
+    conditions.pop("PING_CHECK", None)  # this host is up
+    if kind.check in written:
+        conditions.setdefault(kind.check, {})
+    if "DNS_CHECK" in conditions and not reading.has_keepalived:
+        conditions = checks.spare_upstream(conditions, written)
+    if kind.is_resolver and is_on(written.get("yield_on_failure")):  # or all hosts would give up the VIP together
+        conditions.update(checks.make_upstream_check(conditions, written, checks.TRACKED_UPSTREAM_TIMERS))
+    if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
+        conditions["TCP_CHECK"] = checks.choose_tcp_options(port)
+    return checks.set_port(conditions, port)
 
 
 def _fits_scripts(block: Block, written: Block) -> bool:
@@ -191,8 +218,20 @@ def _fits_scripts(block: Block, written: Block) -> bool:
     return known.issuperset(written) and has_script_for_each_check
 
 
-def _add_scripts(reading: Reading, config: Block, block: Block, own: Block, path: str) -> list[str]:
-    """Add a vrrp_script for each condition, and return their names."""
+def _add_scripts(reading: Reading, config: Block, block: Block, keywords: Block, path: str) -> list[str]:
+    """Add a vrrp_script for each condition of a vrrp_track_check, and return their names. keywords: the user's."""
+    options = {key: value for key, value in keywords.items() if key not in ("name", "unit")}
+    names = []
+    for condition, command in _make_commands(block).items():
+        name = f"{block['name']}_{condition}"
+        script = {"name": name, "script": _protect_backslashes(command), "user": "root", **_SCRIPT_TIMERS, **options}
+        reading.append_block(config, "vrrp_script", script, path)
+        names.append(name)
+    return names
+
+
+def _make_commands(block: Block) -> dict[str, list[str]]:
+    """Return the commands that test the `unit`, the `port` and the `page` of a vrrp_track_check."""
     commands = {}
     if "unit" in block:
         commands["unit"] = ["/bin/systemctl", "is-active", "--quiet", "--", block["unit"]]
@@ -202,25 +241,15 @@ def _add_scripts(reading: Reading, config: Block, block: Block, own: Block, path
         if word in block:
             page = str(block[word]["url"][0]["path"]).removeprefix("/")
             commands["page"] = [*_CURL, f"{scheme}://127.0.0.1:{block[word]['connect_port']}/{page}"]
-    options = {key: value for key, value in own.items() if key not in ("name", "unit")}
-    names = []
-    for condition, command in commands.items():
-        names.append(f"{block['name']}_{condition}")
-        script = {
-            "name": names[-1],
-            "script": _protect_backslashes(command),
-            "user": "root",
-            **_SCRIPT_TIMERS,
-            **options,
-        }
-        reading.append_block(config, "vrrp_script", script, path)
-    return names
+    return commands
 
 
 def _protect_backslashes(command: list[str]) -> list[str]:
-    """keepalived up to 2.3.1 replaces escapes twice, and later versions once, so no spelling of a backslash suits both.
+    """Return a command that does the same, and has no backslash for keepalived to replace.
 
+    keepalived up to 2.3.1 replaces escapes twice, and later versions once, so no spelling of a backslash suits both.
     systemd has them in the names of units, such as mnt-shop\\x2ddata.mount.
     """
-    protected = [str(word).replace("\\", _BACKSLASH) for word in command]
-    return [*_RESTORE_BACKSLASHES, *protected] if any("\\" in str(word) for word in command) else command
+    if not any("\\" in str(word) for word in command):
+        return command
+    return [*_RESTORE_BACKSLASHES, *(str(word).replace("\\", _BACKSLASH) for word in command)]

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -15,6 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.quoting import is_nest
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import fail_open, hints, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
+    has_any,
     is_on,
     list_items,
     list_keywords,
@@ -45,6 +46,11 @@ class Track(NamedTuple):
         return next((key for key in keys.OF_HOST if key in self.written), "")
 
     @property
+    def has_pings(self) -> bool:
+        """Whether it names addresses to ping. `ping: false` names none."""
+        return self.host_key == "ping" and is_on(self.written["ping"])
+
+    @property
     def kind(self) -> ServiceType | None:
         """The type of service on its port."""
         return find_type(self.written)
@@ -61,49 +67,63 @@ class Track(NamedTuple):
 
 def read_tracks(reading: Reading, value: object, path: str) -> list[Track]:
     """Return the checks of a `track`, which is a unit, a port, a mapping, or a list of these."""
-    items = [(_read_item(reading, item, at), at) for item, at in list_items(value if is_on(value) else None, path)]
-    all_programs = [program for written, _place in items for program in _list_programs(written)]
+    items = list_items(value, path) if is_on(value) else []
+    mappings = [(_read_item(reading, item, item_path), item_path) for item, item_path in items]
+    all_programs = [program for written, _path in mappings for program in _list_programs(written)]
     tracks = []
-    for written, place in items:
-        choice = habits.truth(written.pop("fail_open", None))
+    for written, item_path in mappings:
+        fails_open = habits.truth(written.pop("fail_open", None))
         programs = _list_programs(written) or all_programs
-        of_host, rest = _split_host_keys(reading, written, place)
-        parts = [_add_type(reading, part, place) for part in _split_lists(rest) if part]
-        tracks += [Track(part, place, choice, _guess_kind(part, programs)) for part in (*parts, *of_host)]
-    return sorted(tracks, key=lambda track: bool(track.host_key))  # so that these rename no check
+        host_parts, rest = _split_host_keys(reading, written, item_path)
+        check_parts = [_add_type(reading, part, item_path) for part in _split_lists(rest) if part]
+        for part in (*check_parts, *host_parts):
+            tracks.append(Track(part, item_path, fails_open, fail_open.guess_purpose(part, programs)))
+    # Blocks are numbered in this order, so a further process, interface or ping renames no check.
+    return sorted(tracks, key=lambda track: bool(track.host_key))
 
 
 def _list_programs(written: Block) -> list[object]:
+    """Return the units and processes that an item names."""
     return [*habits.as_list(written.get("unit")), *habits.as_list(written.get("process"))]
-
-
-def _guess_kind(written: Block, programs: Sequence[object]) -> fail_open.Guess:
-    if "process" not in written:
-        return fail_open.guess_kind(written, programs)
-    as_units = [{"unit": name} for name in habits.as_list(written["process"])]  # a program mostly has its unit's name
-    return fail_open.Guess(all(fail_open.guess_kind(unit).is_of_health for unit in as_units))
 
 
 def _split_host_keys(reading: Reading, written: Block, path: str) -> tuple[list[Block], Block]:
     """Return a mapping for each key of keys.OF_HOST, and what remains for a check."""
+    if not has_any(written, *keys.OF_HOST):
+        return [], written
+    _require_single_names(reading, written, path)
     weight = {"weight": written["weight"]} if "weight" in written else {}
-    parts = [{key: written[key], **weight} for key in keys.OF_HOST if written.get(key) is not None]
+    host_parts = [{key: written[key], **weight} for key in keys.OF_HOST if written.get(key) is not None]
     rest = {key: value for key, value in written.items() if key not in keys.OF_HOST}
-    for key in (key for key in ("process", "interface") if written.get(key) is not None):
-        for item, place in list_items(written[key] or [written[key]], f"{path}.{key}"):
-            if not isinstance(item, str) or len(item.split()) != 1:  # an argument can be a password
+    if _names_check(rest):
+        return host_parts, rest
+    takes_weight = has_any(written, "process", "interface")
+    for key in rest:
+        if not (key == "weight" and takes_weight):
+            message = f"it has no effect on {' or '.join(word for word in keys.OF_HOST if word in written)}"
+            reading.warn("keyword-without-effect", f"{path}.{key}", message, "remove it")
+    return host_parts, {}
+
+
+def _names_check(written: Collection[str]) -> bool:
+    """Return whether these keys name something to track, and not only options such as `interval`."""
+    return "script" in written or not SCRIPT_KEYS.issuperset(written)
+
+
+def _require_single_names(reading: Reading, written: Block, path: str) -> None:
+    """Refuse a process or an interface that is not one word. The message omits it: an argument can be a password."""
+    for key in ("process", "interface"):
+        if written.get(key) is None:
+            continue
+        names = written[key] or [written[key]]  # an empty list is refused like a wrong name
+        for name, name_path in list_items(names, f"{path}.{key}"):
+            if not isinstance(name, str) or len(name.split()) != 1:
                 remedy = f"write a name without blanks, or a list of names; track_{key} beside `vip` has more options"
-                reading.refuse("bad-value", place, f"this is not the name of one {key}", remedy)
-    if len(rest) == len(written) or "script" in rest or not SCRIPT_KEYS.issuperset(rest):
-        return parts, rest
-    used = () if written.keys().isdisjoint(("process", "interface")) else ("weight",)
-    for key in (key for key in rest if key not in used):
-        message = f"it has no effect on {' or '.join(word for word in keys.OF_HOST if word in written)}"
-        reading.warn("keyword-without-effect", f"{path}.{key}", message, "remove it")
-    return parts, {}
+                reading.refuse("bad-value", name_path, f"this is not the name of one {key}", remedy)
 
 
 def _read_item(reading: Reading, item: object, path: str) -> Block:
+    """Return an item of `track` as a mapping, and refuse wrong keys. A number is a port, and another text a unit."""
     if isinstance(item, dict):
         written = dict(item)
     elif str(item).isdecimal():
@@ -118,7 +138,7 @@ def _read_item(reading: Reading, item: object, path: str) -> Block:
     if written.get("fail_open") is not None and habits.truth(written["fail_open"]) is None:
         message = f"{quote_value(written['fail_open'])} does not belong here"
         reading.refuse("bad-value", f"{path}.fail_open", message, "write true or false")
-    if "script" not in written and SCRIPT_KEYS.issuperset(written.keys() - {"fail_open"}):
+    if not _names_check(written.keys() - {"fail_open"}):
         remedy = "add `unit`, `port`, `path`, `script`, `process`, `interface` or `ping`"
         reading.refuse("missing-keyword", path, "it names nothing to track", remedy)
     return written
@@ -137,14 +157,16 @@ def _split_lists(written: Block) -> list[Block]:
 
 
 def _add_type(reading: Reading, written: Block, path: str) -> Block:
+    """Return a check with the type that its keys imply, unless it names one. Refuses wrong values."""
     _check_values(reading, written, path)
     port = str(written.get("port"))
+    is_kubernetes_api = port in fail_open.KUBERNETES_PORTS and written.get("path") in _KUBERNETES_PAGES
+    if is_kubernetes_api and "type" not in written:
+        # A proxy may serve this page without TLS, so the default cannot change.
+        message = f"port {port} is asked without TLS, so the check never passes on a Kubernetes API server"
+        remedy = "add `type: https` to `track`, or `type: http` if this port does serve plain HTTP"
+        reading.warn("track-without-tls", f"{path}.port", message, remedy)
     if "path" in written:
-        if port in fail_open.KUBERNETES_PORTS and written["path"] in _KUBERNETES_PAGES and "type" not in written:
-            # A proxy may serve this page without TLS, so the default cannot change.
-            message = f"port {port} is asked without TLS, so the check never passes on a Kubernetes API server"
-            remedy = "add `type: https` to `track`, or `type: http` if this port does serve plain HTTP"
-            reading.warn("track-without-tls", f"{path}.port", message, remedy)
         return {"type": "https" if port == "443" else "http", **written}
     if "patroni" in written:
         return {"type": "postgresql", **written}
@@ -152,11 +174,14 @@ def _add_type(reading: Reading, written: Block, path: str) -> Block:
 
 
 def _check_values(reading: Reading, written: Block, path: str) -> None:
-    """For keepalived these values become parts of a command, which no reader examines."""
+    """Refuse a wrong port, name, page or unit. For keepalived these go into a command, which no reader examines."""
     for key in ("port", "patroni"):
-        value = written.get(key, 1)
+        if key not in written:
+            continue
+        value = written[key]
         is_switch = key == "patroni" and (habits.truth(value) is not None or not is_on(value))
-        if not is_switch and not (str(value).isdecimal() and int(str(value)) in _PORTS):
+        is_port = str(value).isdecimal() and int(str(value)) in _PORTS
+        if not is_switch and not is_port:
             message = f"{quote_value(value)} is not a port"
             reading.refuse("bad-value", f"{path}.{key}", message, "write a number from 1 to 65535")
     for key in ("name", "path"):
@@ -164,11 +189,15 @@ def _check_values(reading: Reading, written: Block, path: str) -> None:
             reading.refuse("bad-value", f"{path}.{key}", f"{shape_of(written[key])} does not belong here", "a string")
     unit = written.get("unit")
     if unit and not track_check.UNIT_NAME.match(str(unit)):
-        program, *arguments = str(unit).split() or [""]  # an argument can be a password
-        shown = f"{program} ..." if arguments and not is_nested(unit) else unit
-        message = f"{quote_value(shown)} is not the name of a unit"
-        remedy = "write a unit as `systemctl list-units` shows it, or a program as `track: {script: PATH}`"
-        if reading.has_keepalived and not is_nested(unit):  # systemctl also takes a pattern, or the path of a mount
-            reading.warn("bad-track-check", f"{path}.unit", message, remedy)
-        else:
-            reading.refuse("bad-track-check", f"{path}.unit", message, remedy)
+        _report_wrong_unit(reading, unit, f"{path}.unit")
+
+
+def _report_wrong_unit(reading: Reading, unit: object, path: str) -> None:
+    """Refuse what is not the name of a unit, or only warn if keepalived passes it to systemctl."""
+    program, *arguments = str(unit).split() or [""]  # an argument can be a password
+    shown = f"{program} ..." if arguments and not is_nested(unit) else unit
+    message = f"{quote_value(shown)} is not the name of a unit"
+    remedy = "write a unit as `systemctl list-units` shows it, or a program as `track: {script: PATH}`"
+    may_work = reading.has_keepalived and not is_nested(unit)  # systemctl also takes a pattern, or a mount's path
+    report = reading.warn if may_work else reading.refuse
+    report("bad-track-check", path, message, remedy)

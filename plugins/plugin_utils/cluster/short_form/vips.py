@@ -22,6 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form impo
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import hints, keys
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Reading,
+    has_any,
     is_on,
     list_items,
     list_keywords,
@@ -32,10 +33,19 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
 
 INSTANCE_KEYS = ("directors", *list_keywords(model.VrrpInstance))
-_FOR_ALL = ("directors", "state", "priority", "version", "advert_int", "nopreempt", "preempt_delay", "unicast_peer")
+_INHERITED_BY_GATEWAY = (
+    "directors",
+    "state",
+    "priority",
+    "version",
+    "advert_int",
+    "nopreempt",
+    "preempt_delay",
+    "unicast_peer",
+)
 """What a gateway takes from the keywords beside `vip`. The others concern the VIP's network, or must act only once."""
 _HIGHEST_VRID = 255
-_OWNER = "255"
+_OWNER_PRIORITY = "255"
 _LINK_LOCAL = ipaddress.IPv6Address("fe80::5e:0:0")
 
 
@@ -59,13 +69,13 @@ class Vip(NamedTuple):
     """Whether one of its services may have `snat`."""
     lacks_nft: bool = False
     """Whether one of its directors has no nft."""
-    place: str = ""
+    label_suffix: str = ""
     """Its interface, if an earlier VIP has the same address in another network."""
 
     @property
     def label(self) -> str:
         """What tells it from the other VIPs in the names of blocks."""
-        return f"{self.address}_{self.place}" if self.place else str(self.address)
+        return f"{self.address}_{self.label_suffix}" if self.label_suffix else str(self.address)
 
     @property
     def keeps_connections(self) -> bool:
@@ -74,7 +84,8 @@ class Vip(NamedTuple):
         Those of a floating IP end on the host, `snat` gives them the director's own address, and a cloud needs seconds
         to move the VIP. Without nft, a director resets those that it has not yet heard of.
         """
-        return self.is_balanced and not self.has_snat and not self.lacks_nft and not is_on(self.keywords.get("acquire"))
+        is_in_cloud = is_on(self.keywords.get("acquire"))
+        return self.is_balanced and not (self.has_snat or is_in_cloud or self.lacks_nft)
 
     @property
     def keywords(self) -> Block:
@@ -100,46 +111,52 @@ class Vip(NamedTuple):
 def read_vips(reading: Reading, description: Block, key: str, common: Block) -> list[Vip]:
     """Return the valid items of `vip` or `gateway`. common: the keywords of vrrp_instance beside them."""
     if key == "gateway":
-        common = {word: value for word, value in common.items() if word in _FOR_ALL}
+        common = {word: value for word, value in common.items() if word in _INHERITED_BY_GATEWAY}
     vips: list[Vip] = []
     for item, path in list_items(description.get(key), f"{reading.root}.{key}"):
-        own = dict(item) if isinstance(item, dict) else {"address": item}
-        hints.check_keys(reading, own, path, keys.OF_VIP, INSTANCE_KEYS)
-        written = own.pop("address", "")
-        text = str(written).strip()
-        try:
-            parsed = ipaddress.ip_interface(text)
-        except ValueError:
-            remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
-            if hints.has_address_option(text.split()):
-                remedy = hints.FOR_ADDRESS_OPTIONS
-            reading.refuse("bad-value", path, f"{quote_value(written)} is not a valid IP address", remedy)
+        written = item if isinstance(item, dict) else {"address": item}
+        vip = _read_item(reading, written, path, common)
+        if vip is None:
             continue
-        track, dev = own.pop("track", None), own.pop("dev", None) or ""
-        if not isinstance(dev, str) or len(dev.split()) > 1:
-            reading.refuse(
-                "bad-value", f"{path}.dev", "this is not the name of one interface", "write one such as eth1"
-            )
-        prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
-        vip = Vip(parsed.ip, prefix, own, common, path, track, str(dev))
-        if any(other.address == vip.address for other in vips):
-            vip = vip._replace(place=format_name(vip.dev or vip.keywords.get("interface", "")))
-        has_preference, is_active_active = (
-            "directors" in own or "priority" in own,
-            is_on(vip.keywords.get("active_active")),
-        )
-        vips.append(vip._replace(has_preference=has_preference, is_active_active=is_active_active))
+        is_repeated = any(other.address == vip.address for other in vips)
+        if is_repeated:
+            vip = vip._replace(label_suffix=format_name(vip.dev or vip.keywords.get("interface", "")))
+        vips.append(vip)
         if "virtual_ipaddress" in vip.keywords:
             remedy = f"list all addresses in {key}"
             reading.refuse("duplicate-keyword", path, f"{key} takes the place of virtual_ipaddress", remedy)
-        if key == "gateway" and "unicast_peer" not in own and _has_address(common.get("unicast_peer")):
+        inherits_peer_addresses = "unicast_peer" not in vip.own and _has_address(common.get("unicast_peer"))
+        if key == "gateway" and inherits_peer_addresses:
+            text = str(written["address"]).strip()
             remedy = f"write `unicast_peer: directors`, or `gateway: {{address: {text}, unicast_peer: [ADDRESS, ...]}}`"
             reading.refuse("missing-keyword", path, "unicast_peer has only the addresses for the VIP's network", remedy)
     return vips
 
 
-def join(vips: Sequence[Vip]) -> list[Vip]:
-    """Return the addresses of a cluster with a gateway. Clients pass several of them, so they are alike."""
+def _read_item(reading: Reading, written: Block, path: str, inherited: Block) -> Vip | None:
+    """Return one item of `vip` or `gateway`, or None if its address is refused."""
+    hints.check_keys(reading, written, path, keys.OF_VIP, INSTANCE_KEYS)
+    address, dev = written.get("address", ""), written.get("dev") or ""
+    text = str(address).strip()
+    try:
+        parsed = ipaddress.ip_interface(text)
+    except ValueError:
+        remedy = "write an address such as 192.0.2.80 or 192.0.2.80/24, and several of them as a list"
+        if hints.has_address_option(text.split()):
+            remedy = hints.FOR_ADDRESS_OPTIONS
+        reading.refuse("bad-value", path, f"{quote_value(address)} is not a valid IP address", remedy)
+        return None
+    if not isinstance(dev, str) or len(dev.split()) > 1:
+        reading.refuse("bad-value", f"{path}.dev", "this is not the name of one interface", "write one such as eth1")
+    prefix = str(parsed.network.prefixlen) if "/" in text else keys.AUTO
+    own = {word: value for word, value in written.items() if word not in keys.OF_VIP}
+    vip = Vip(parsed.ip, prefix, own, inherited, path, written.get("track"), str(dev))
+    is_active_active = is_on(vip.keywords.get("active_active"))
+    return vip._replace(has_preference=has_any(own, "directors", "priority"), is_active_active=is_active_active)
+
+
+def make_alike(vips: Sequence[Vip]) -> list[Vip]:
+    """Return the addresses of a cluster with a gateway, each with what is true of any. A client passes several."""
     is_balanced = any(vip.is_balanced for vip in vips)
     has_preference = any(vip.has_preference for vip in vips)
     is_active_active = any(vip.is_active_active for vip in vips)
@@ -154,19 +171,28 @@ def share_routes(instances: Sequence[Sequence[Vip]]) -> list[list[Vip]]:
 
     In a sync group, that one may not be there yet when the first instance becomes master.
     """
-    shared = [[vip._replace(inherited=dict(vip.inherited)) for vip in members] for members in instances]
+    copies = [[vip._replace(inherited=dict(vip.inherited)) for vip in members] for members in instances]
     for word in ("virtual_routes", "virtual_rules"):
-        heirs = [
-            one for one in shared if word in one[0].inherited and word not in one[0].own and not one[0].moves_alone
-        ]
+        heirs = [members for members in copies if _inherits_in_group(members[0], word)]
         if len(heirs) > 1:
-            vips = [vip for members in heirs for vip in members]
-            lines = [(line, _find_needed(line, vips)) for line in habits.as_list(vips[0].inherited[word])]
-            for members in heirs:
-                del members[0].inherited[word]  # an instance has the keywords of its first VIP
-                if own := [line for line, needed in lines if any(vip.path in needed for vip in members)]:
-                    members[0].inherited[word] = own
-    return shared
+            _distribute_lines(heirs, word)
+    return copies
+
+
+def _inherits_in_group(vip: Vip, word: str) -> bool:
+    """Return whether a VIP of the sync group takes this keyword from beside `vip`."""
+    return word in vip.inherited and word not in vip.own and not vip.moves_alone
+
+
+def _distribute_lines(instances: Sequence[Sequence[Vip]], word: str) -> None:
+    """Leave each instance only those inherited routes or rules that need one of its VIPs."""
+    all_vips = [vip for members in instances for vip in members]
+    lines = [(line, _find_needed(line, all_vips)) for line in habits.as_list(all_vips[0].inherited[word])]
+    for members in instances:
+        inherited = members[0].inherited  # an instance has the keywords of its first VIP
+        del inherited[word]
+        if kept := [line for line, needed in lines if any(vip.path in needed for vip in members)]:
+            inherited[word] = kept
 
 
 def _find_needed(line: object, vips: Sequence[Vip]) -> set[str]:
@@ -177,12 +203,10 @@ def _find_needed(line: object, vips: Sequence[Vip]) -> set[str]:
             named.append(ipaddress.ip_interface(str(word)).ip)
     stated = [vip for vip in vips if vip.prefix != keys.AUTO]  # the host has its own address in the other networks
     networks = {vip.path: ipaddress.ip_interface(f"{vip.address}/{vip.prefix}").network for vip in stated}
-    return (
-        {vip.path for vip in vips if vip.address in named}
-        or {path for path, network in networks.items() if any(address in network for address in named)}
-        or {vip.path for vip in vips if named and vip.address.version == named[0].version}
-        or {vip.path for vip in vips}
-    )
+    by_address = {vip.path for vip in vips if vip.address in named}
+    by_network = {path for path, network in networks.items() if any(address in network for address in named)}
+    by_family = {vip.path for vip in vips if named and vip.address.version == named[0].version}
+    return by_address or by_network or by_family or {vip.path for vip in vips}
 
 
 def _has_address(peers: object) -> bool:
@@ -212,7 +236,8 @@ def add_instance(reading: Reading, config: Block, members: Sequence[Vip], defaul
     derived = {"name": f"VIP_{first.label}", "interface": keys.AUTO, "virtual_router_id": vrid, **defaults}
     instance = override(_adapt_defaults(derived, first.keywords), first.keywords, model.VrrpInstance)
     instance["virtual_ipaddress"] = addresses
-    if any(other.get("name") == instance["name"] for other in list_blocks(config, "vrrp_instance")):
+    is_name_taken = any(other.get("name") == instance["name"] for other in list_blocks(config, "vrrp_instance"))
+    if is_name_taken:
         instance["name"] = f"{instance['name']}_{first.label}"
     path = reading.append_block(config, "vrrp_instance", instance, first.path)
     for word in instance.keys() - first.own.keys():
@@ -223,7 +248,7 @@ def add_instance(reading: Reading, config: Block, members: Sequence[Vip], defaul
 
 
 def group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
-    """Addresses of one family share an instance only if the user has given them one VRID and the same keywords."""
+    """Return the VIPs of each instance. Those of one family share one if they have the same keywords, with a VRID."""
     groups: dict[object, list[Vip]] = {}
     for vip in vips:
         if "virtual_router_id" in vip.keywords:
@@ -234,6 +259,7 @@ def group_by_instance(vips: Sequence[Vip]) -> list[list[Vip]]:
 
 
 def _format_address(vip: Vip) -> str:
+    """Return the VIP's line in virtual_ipaddress."""
     line = f"{vip.address}/{vip.prefix} dev {vip.dev}" if vip.dev else f"{vip.address}/{vip.prefix}"
     if vip.address.version == 6:  # as the source of the master's checks, it would get no response from a DR server
         return f"{line} preferred_lft 0"
@@ -245,12 +271,16 @@ def _adapt_defaults(defaults: Block, written: Block) -> Block:
     adapted = dict(defaults)
     if "authentication" in written or str(written.get("version")) == "2":  # version 2 counts whole seconds
         adapted.update(version=2, advert_int=1)
-    if "preempt_delay" in written or "state" in written or habits.truth(written.get("preempt")):
+    wants_preemption = has_any(written, "preempt_delay", "state") or habits.truth(written.get("preempt"))
+    if wants_preemption:
         adapted.pop("nopreempt", None)
-    if str(written.get("priority")) == _OWNER:  # the owner of the address always starts as master, and preempts
+    if (
+        str(written.get("priority")) == _OWNER_PRIORITY
+    ):  # the owner of the address always starts as master, and preempts
         adapted.pop("nopreempt", None)
         adapted["state"] = "MASTER"
     # A database's clients must leave at once. A cloud lets only one host send from the VIP.
-    if not {"reset_connections", "acquire", "active_active"}.isdisjoint((*defaults, *written)):
+    cannot_finish = has_any({**defaults, **written}, "reset_connections", "acquire", "active_active")
+    if cannot_finish:
         adapted.pop("finish_timeout", None)
     return adapted
