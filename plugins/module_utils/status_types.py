@@ -549,7 +549,7 @@ class ProbeTarget(_ProbeOptions):
 
 class _ProbesOptions(TypedDict, total=False):
     pages: list[str]
-    """The probes that ask for a front page, which version 1.4 does not."""
+    """The probes that ask for a front page."""
 
 
 class Probes(_ProbesOptions):

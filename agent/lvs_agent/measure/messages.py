@@ -16,8 +16,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view impo
 MAX_PROBES, MAX_ROWS, MAX_TEXT = 32, 128, 256
 """In a round, in a verdict, and characters in a text: a message has at most 64 KiB."""
 _PAGE_MARK = " page"
-"""Follows the name of a probe for a front page. Version 1.4 sends a SYN or the check's request under the plain name,
-and a site without such a page must not seem to have served it once."""
+"""Follows the name of a probe for a front page. Version 1.5 ignores such a probe under its plain name."""
 
 
 class Result(NamedTuple):
@@ -105,7 +104,7 @@ SCHEMA = {
     "clients_connect": [_TEXT],
     "remedies": {_TEXT: _TEXT},
 }
-"""Agents of version 1.4 refuse longer rows, so `symptoms`, `clients_connect` and `remedies` stand beside them."""
+"""Agents of version 1.5 refuse longer rows, so `symptoms`, `clients_connect` and `remedies` stand beside them."""
 
 
 def load(fields: dict[str, Any]) -> Probing:
@@ -139,7 +138,7 @@ def dump(message: Probing) -> dict[str, object]:
 
 
 def _dump_symptom(symptom: Symptom) -> tuple[str, int, bool]:
-    """Version 1.4 needs the third field."""
+    """Return a symptom as it is sent. Version 1.5 refuses one without the third field."""
     return symptom.kind.value if symptom.kind else "", symptom.status, False
 
 
