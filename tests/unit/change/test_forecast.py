@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a play says that clients will notice, what lvs_strict makes of that, and what the summary says of it."""
+"""What a play says that clients will notice, what lvs_strict makes of that, and what the summary says of it.
+
+Long because it has a row for each kind of change.
+"""
 
 from __future__ import annotations
 
