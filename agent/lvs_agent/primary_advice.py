@@ -8,10 +8,13 @@ server or stops it.
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from .problem import Finding, make_finding
-from .succession import Lineage, Record, Standing
+from .succession import Record, Standing
+
+if TYPE_CHECKING:
+    from .primary_evidence import Lineage
 
 REPLICA_REMEDY = "promote it. If it is half of a pair, write `same_data: true`"
 
@@ -30,7 +33,8 @@ def compare_positions(one: Party, other: Party) -> str:
     if not first or not second:
         return ""
     positions = f". The position of {one.name} is {first.text}, and that of {other.name} is {second.text}"
-    if len({party.lineage.system for party in (one, other) if party.lineage and party.lineage.system}) > 1:
+    systems = {party.lineage.system for party in (one, other) if party.lineage and party.lineage.system}
+    if len(systems) > 1:
         return f"{positions}, in another database system"
     if first.total == second.total:
         return f"{positions}, so they have equally much"

@@ -5,17 +5,15 @@
 A replica without read_only passes, and so do a restored backup and a former primary that returns as it was. So the
 `Record` of the election remembers how far the primary's data went, and `judge` compares each claimant with that. If a
 database tells no position, only its descent counts, and for any other check only the record.
-
-Long because the table and all comparisons of records are read together.
 """
 
 from __future__ import annotations
 
 import enum
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 
-from .position import TRANSACTIONS, Position, has_more, has_more_writes
+from .primary_evidence import TRANSACTIONS, Lineage, Position, has_more, has_more_writes
 
 PROMOTION_TIME = 30.0
 """Seconds for which a promoted server awaits the end of a primary that goes on passing, unless its position shows
@@ -27,55 +25,6 @@ LAG_TIME = 10.0
 """Seconds for which a replica must be behind before that is a problem."""
 MISSING_TIME = 3600.0
 """Seconds for which the status says what a new primary lacked."""
-
-
-class Lineage(NamedTuple):
-    """What a database says of its data: where it comes from, and how far it goes."""
-
-    name: str = ""
-    """What its replicas call it: MySQL's server_id, the replication ID of Redis, PostgreSQL's system and timeline."""
-    sources: tuple[str, ...] = ()
-    """The names of the servers that it replicates from."""
-    is_stopped: bool = False
-    """That replication does not run."""
-    hides_sources: bool = False
-    """The check's account may not ask for them."""
-    parent: str | None = None
-    """Redis: the name of the server that this process replicated from before its promotion, or ''."""
-    system: str = ""
-    timeline: int = 0
-    """PostgreSQL: all copies of a database have one system identifier. A promotion or a restore raises the timeline."""
-    position: Position | None = None
-    inherited: Position | None = None
-    """The position at which it got its name, if it still knows that."""
-    is_connecting: bool = False
-    """MySQL: its replication runs, but does not reach the source."""
-    grant: str = ""
-    """With hides_sources: the privilege that the account lacks."""
-    is_durable: bool = False
-    """Redis: it has keys and an append-only file, so a restart has cost it its position, but not its data."""
-    is_unlogged: bool = False
-    """Its own writes may not advance its position: MySQL has no binary log, or Redis no replication backlog."""
-
-    def descends_from(self, other: Lineage | None) -> bool:
-        """Return whether this server was promoted from a copy of the other one, however old."""
-        if other is None:
-            return False
-        is_child = bool(self.parent) and self.parent == other.name
-        return is_child or (self.system == other.system and self.timeline > other.timeline)
-
-    def count_missing(self, position: Position | None, owner: Lineage | None) -> int:
-        """Return how much this server lacks of a position that another one had; 0 if either tells none.
-
-        PostgreSQL counts on after a fork, so on another timeline only what it has inherited is the owner's. Redis
-        also forgets its name while it runs, after an hour without replicas, and then keeps only its offset.
-        """
-        if position is None or self.position is None or self.position.is_upgrade_of(position):
-            return 0
-        if self.parent == "" and self.inherited is None:
-            return 0 if self.is_durable else max(0, position.total - self.position.total)
-        has_forked = owner is not None and self.timeline > owner.timeline and self.inherited is not None
-        return position.count_missing(self.inherited, None if has_forked else self.position)
 
 
 class Record(NamedTuple):
@@ -114,6 +63,18 @@ class Record(NamedTuple):
         """Whether the primary is half of a pair."""
         return self.lineage is not None and bool(self.lineage.sources)
 
+    def is_primary(self, name: str) -> bool:
+        """Return whether this server is the elected one, and has not become stale since."""
+        return name == self.primary and name not in self.stale
+
+    def is_ancestor_of(self, lineage: Lineage) -> bool:
+        """Return whether a server was promoted from a copy of the primary, under its present or its former name."""
+        return lineage.descends_from(self.lineage) or lineage.descends_from(self.former)
+
+    def has_rejected(self, name: str, lineage: Lineage) -> bool:
+        """Return whether a server is stale, and has not been promoted again since."""
+        return name in self.stale and lineage.name in self.rejected
+
     def is_lacked_by(self, lineage: Lineage | None) -> bool:
         """Return whether a server is known to lack writes that the primary had a moment before it last passed."""
         return lineage is not None and lineage.count_missing(self.settled, self.lineage) > 0
@@ -136,7 +97,7 @@ class Witness(NamedTuple):
     is_equal: bool = False
     """All servers that pass have the same data, as in Galera or by `same_data`."""
     is_promoted: bool = False
-    """It has turned from a standby into a claimant without a restart, at most PROMOTION_TIME ago."""
+    """It has turned from a replica into a claimant without a restart, at most PROMOTION_TIME ago."""
     is_unasked: bool = False
     """It runs, but refuses the check, so its promotion would not be seen."""
     was_away: bool = False
@@ -191,18 +152,18 @@ class Standing(enum.Enum):
 
 def judge(record: Record, name: str, witnesses: Mapping[str, Witness]) -> Standing:
     """Return the standing of a claimant: the first row that applies. witnesses: the known servers, with itself."""
-    own, others = witnesses[name], [one for key, one in witnesses.items() if key != name]
+    own, others = witnesses[name], _list_others(witnesses, name)
     lineage, known = own.lineage or Lineage(), record.lineage or Lineage()
-    is_stale = name in record.stale
-    is_primary = name == record.primary and not is_stale
-    is_replica = bool(lineage.sources)
+    is_primary, is_stale, is_replica = record.is_primary(name), name in record.stale, bool(lineage.sources)
     is_behind = _is_behind(record, name, witnesses) and not (is_primary and own.has_kept_data)
     has_stalled = lineage.is_stopped or (is_stale and lineage.is_connecting)
-    is_descendant = _descends(record, lineage) and not _is_rejected(record, name, lineage)
+    is_descendant = record.is_ancestor_of(lineage) and not record.has_rejected(name, lineage)
+    is_ancestor = lineage.timeline > 0 and known.descends_from(lineage)
     is_unrelated = known.timeline > 0 and lineage.timeline > 0 and lineage.system != known.system
     was_never_promoted = lineage.parent == "" and bool(record.primary)
     is_promoted = own.is_promoted and not was_never_promoted and (lineage.hides_sources or not is_stale)
-    is_untold = lineage.hides_sources and bool(record.primary) and not is_promoted and not is_stale
+    is_followed = _is_followed(record, name, witnesses)
+    is_untold = lineage.hides_sources and bool(record.primary) and not (is_promoted or is_followed or is_stale)
     is_in_doubt = own.was_away and own.lineage is not None and any(one.is_unasked for one in others)
 
     table = (
@@ -217,26 +178,25 @@ def judge(record: Record, name: str, witnesses: Mapping[str, Witness]) -> Standi
         (_is_superseded(record, name, witnesses), Standing.STALE),
         (is_primary and is_in_doubt, Standing.RETURNED),
         (is_primary, Standing.PRIMARY),
-        (is_untold and not _is_followed(record, own.lineage, witnesses), Standing.UNTOLD),
+        (is_untold, Standing.UNTOLD),
         # Beside a primary that works, only a server with its data counts
         (is_behind and _has_working_primary(record, name, witnesses), Standing.BEHIND),
         (is_descendant and not is_behind, Standing.DESCENDANT),
         # A promotion is the word of an operator or a tool
-        (is_descendant or is_promoted or _is_followed(record, own.lineage, witnesses), Standing.SUCCESSOR),
+        (is_descendant or is_promoted or is_followed, Standing.SUCCESSOR),
         # Nobody has promoted it
-        (is_stale or was_never_promoted or is_unrelated, Standing.STALE),
-        (lineage.timeline > 0 and known.descends_from(lineage), Standing.STALE),
+        (is_stale or was_never_promoted or is_unrelated or is_ancestor, Standing.STALE),
         (is_behind, Standing.BEHIND),
     )
     return next((standing for applies, standing in table if applies), Standing.SUCCESSOR)
 
 
-def _descends(record: Record, lineage: Lineage) -> bool:
-    return lineage.descends_from(record.lineage) or lineage.descends_from(record.former)
+def _list_others(witnesses: Mapping[str, Witness], name: str) -> list[Witness]:
+    return [one for key, one in witnesses.items() if key != name]
 
 
-def _is_rejected(record: Record, name: str, lineage: Lineage) -> bool:
-    return name in record.stale and lineage.name in record.rejected
+def _list_lineages(witnesses: Iterable[Witness]) -> list[Lineage]:
+    return [one.lineage for one in witnesses if one.lineage is not None]
 
 
 def _is_behind(record: Record, name: str, witnesses: Mapping[str, Witness]) -> bool:
@@ -247,44 +207,44 @@ def _is_behind(record: Record, name: str, witnesses: Mapping[str, Witness]) -> b
     lineage = witnesses[name].lineage
     if record.settled is not None or lineage is None:
         return record.is_lacked_by(lineage)
-    claimants = (one.lineage for one in witnesses.values() if one.claims and one.lineage is not None)
+    claimants = _list_lineages(one for one in witnesses.values() if one.claims)
     return any(lineage.descends_from(one) and has_more(one.position, lineage.position) for one in claimants)
 
 
 def _is_superseded(record: Record, name: str, witnesses: Mapping[str, Witness]) -> bool:
     """Return whether another claimant was promoted from this one, and has its data."""
-    names = (witnesses[name].lineage, record.former if name == record.primary else None)
+    own, former = witnesses[name].lineage, record.former if name == record.primary else None
+    claimants = {key: one.lineage for key, one in witnesses.items() if key != name and one.claims and one.lineage}
+    heirs = {key: one for key, one in claimants.items() if one.descends_from(own) or one.descends_from(former)}
     return any(
-        any(map(one.lineage.descends_from, names))
-        and not _is_rejected(record, key, one.lineage)
-        and not _is_behind(record, key, witnesses)
-        for key, one in witnesses.items()
-        if key != name and one.claims and one.lineage is not None
+        not record.has_rejected(key, one) and not _is_behind(record, key, witnesses) for key, one in heirs.items()
     )
+
+
+def _is_followed(record: Record, name: str, witnesses: Mapping[str, Witness]) -> bool:
+    """Return whether the last primary has become a replica of this server. Half of a pair has always been one."""
+    primary = witnesses[record.primary].lineage if record.primary in witnesses else None
+    return primary is not None and primary.replicates_from(witnesses[name].lineage) and not record.is_of_pair
 
 
 def _has_working_primary(record: Record, name: str, witnesses: Mapping[str, Witness]) -> bool:
     """Return whether another server is the primary, and takes writes. One that only refuses the check still does."""
     if not record.primary:
-        return any(one.claims for key, one in witnesses.items() if key != name)
+        return any(one.claims for one in _list_others(witnesses, name))
     primary = witnesses.get(record.primary)
-    if primary is None or name == record.primary or _is_followed(record, witnesses[name].lineage, witnesses):
+    if primary is None or name == record.primary or _is_followed(record, name, witnesses):
         return False
-    return primary.is_unasked or (primary.claims and not (primary.is_read_only or record.is_lacked_by(primary.lineage)))
+    takes_writes = primary.claims and not primary.is_read_only and not record.is_lacked_by(primary.lineage)
+    return takes_writes or primary.is_unasked
 
 
 def _may_have_copy(record: Record, lineage: Lineage, others: list[Witness]) -> bool:
     """Return whether another server has more of what the primary has lost, or had a copy and does not respond now."""
-    told = _list_positioned(others)
+    copies = [one for one in _list_lineages(others) if one.position is not None]
     lost = lineage.count_missing(record.settled, record.lineage)
-    return len(told) < record.copies or any(
-        one.count_missing(record.settled, record.lineage) < lost or has_more(one.position, lineage.position)
-        for one in told
-    )
-
-
-def _list_positioned(witnesses: list[Witness]) -> list[Lineage]:
-    return [one.lineage for one in witnesses if one.lineage is not None and one.lineage.position is not None]
+    has_lost_less = any(one.count_missing(record.settled, record.lineage) < lost for one in copies)
+    goes_further = any(has_more(one.position, lineage.position) for one in copies)
+    return has_lost_less or goes_further or len(copies) < record.copies
 
 
 def _is_half_of_pair(record: Record, name: str, lineage: Lineage, witnesses: Mapping[str, Witness]) -> bool:
@@ -292,59 +252,69 @@ def _is_half_of_pair(record: Record, name: str, lineage: Lineage, witnesses: Map
 
     The other half may be down, and a server that has restarted since then cannot even name it. The record tells then.
     """
-    others = [one for key, one in witnesses.items() if key != name and one.lineage is not None]
-    sources = [one for one in others if one.lineage and one.lineage.name in lineage.sources]
-    is_mutual = any(one.lineage and lineage.name in one.lineage.sources for one in sources)
+    sources = [one for one in _list_others(witnesses, name) if lineage.replicates_from(one.lineage)]
+    is_mutual = _has_partner(lineage, sources)
     if not record.primary:
         return is_mutual
-    if name == record.primary and name not in record.stale:
-        if record.lineage is None:  # an agent without this evidence has elected it
-            return is_mutual or not sources
-        heirs = (one for one in sources if not record.is_lacked_by(one.lineage))
-        is_dissolved = any(one.is_promoted or witnesses[name].was_away for one in heirs)
-        return is_mutual or (bool(record.lineage.sources) and not is_dissolved)
-    present = witnesses[record.primary].lineage if record.primary in witnesses else None
-    if present is not None:
-        return is_mutual and lineage.name in present.sources
-    return record.lineage is not None and lineage.name in record.lineage.sources
+    if not record.is_primary(name):  # so the primary has to be the other half
+        primary = witnesses[record.primary].lineage if record.primary in witnesses else None
+        if primary is None:
+            return record.lineage is not None and record.lineage.replicates_from(lineage)
+        return is_mutual and primary.replicates_from(lineage)
+    if record.lineage is None:  # an agent without this evidence has elected it
+        return is_mutual or not sources
+    heirs = (one for one in sources if not record.is_lacked_by(one.lineage))
+    is_dissolved = any(one.is_promoted or witnesses[name].was_away for one in heirs)
+    return is_mutual or (record.is_of_pair and not is_dissolved)
 
 
-def _is_followed(record: Record, lineage: Lineage | None, witnesses: Mapping[str, Witness]) -> bool:
-    """Return whether the last primary has become a replica of this server. Half of a pair has always been one."""
-    if record.is_of_pair:
-        return False
-    present = witnesses[record.primary].lineage if record.primary in witnesses else None
-    return lineage is not None and present is not None and lineage.name in present.sources
+def _has_partner(lineage: Lineage, witnesses: Iterable[Witness]) -> bool:
+    """Return whether this server and one of these replicate from each other."""
+    return any(lineage.replicates_from(one) and one.replicates_from(lineage) for one in _list_lineages(witnesses))
 
 
 def renew(record: Record, primary: str, witnesses: Mapping[str, Witness]) -> Record:
     """Return the record after this server has passed as the primary. One that has lost writes is elected anew."""
-    own, known = witnesses[primary], record.lineage
-    others = [one for key, one in witnesses.items() if key != primary]
-    lineage, copies = own.lineage, len(_list_positioned(others))
+    lineage, known = witnesses[primary].lineage, record.lineage
+    copies = sum(one.position is not None for one in _list_lineages(_list_others(witnesses, primary)))
     is_redis = lineage is not None and lineage.parent is not None
     if not is_redis:  # whose position is lost by an ordinary restart, which must not wait for a replica that is gone
         copies = max(copies, record.copies)
-    if primary != record.primary or primary in record.stale or record.is_lacked_by(lineage):
-        is_deposed = record.primary not in ("", primary) and not own.is_equal
-        return Record(
-            primary,
-            record.term + 1,
-            lineage,
-            stale=(record.stale | {record.primary} if is_deposed else record.stale) - {primary},
-            rejected=frozenset([known.name] if known is not None and known.descends_from(lineage) else []),
-            settled=None if lineage is None else lineage.position,
-            copies=copies,
-            missing=0 if lineage is None or own.has_kept_data else _count_loss(record, lineage),
-            is_unused=is_deposed and _count_writes(lineage) is not None,
-        )
+    if not record.is_primary(primary) or record.is_lacked_by(lineage):
+        return _begin_term(record, primary, witnesses[primary])._replace(copies=copies)
     record = note_use(record, lineage)
     if lineage is None:
         return record
-    if lineage.sources and not _has_partner(lineage, witnesses):  # the record keeps what it knows of the other half
+    if lineage.sources and not _has_partner(lineage, witnesses.values()):  # keep what is known of the other half
         lineage = (known or Lineage(lineage.name, lineage.sources))._replace(position=lineage.position)
     is_renamed = known is not None and known.parent is not None and known.name != lineage.name
     return record._replace(lineage=lineage, former=known if is_renamed else record.former, copies=copies)
+
+
+def _begin_term(last: Record, primary: str, witness: Witness) -> Record:
+    """Return the record of a new election. The primary that it deposes is stale from now on."""
+    lineage, known = witness.lineage, last.lineage
+    deposes = last.primary not in ("", primary) and not witness.is_equal
+    stale = last.stale | {last.primary} if deposes else last.stale
+    return Record(
+        primary,
+        last.term + 1,
+        lineage,
+        stale=stale - {primary},
+        rejected=frozenset([known.name] if known is not None and known.descends_from(lineage) else []),
+        settled=None if lineage is None else lineage.position,
+        missing=0 if lineage is None or witness.has_kept_data else _count_loss(last, lineage),
+        is_unused=deposes and _count_writes(lineage) is not None,
+    )
+
+
+def _count_loss(last: Record, lineage: Lineage) -> int:
+    """Return how much of the last primary's data a new one lacks, or 0 if the two cannot be compared.
+
+    Half of a pair may still get what it lacks. And pg_upgrade gives the same data another system identifier.
+    """
+    is_comparable = last.lineage is not None and last.lineage.system == lineage.system and not lineage.sources
+    return lineage.count_missing(last.position, last.lineage) if is_comparable else 0
 
 
 def note_use(record: Record, lineage: Lineage | None) -> Record:
@@ -362,17 +332,6 @@ def _count_writes(lineage: Lineage | None) -> tuple[str, int] | None:
     return lineage.name, lineage.position.writes
 
 
-def _count_loss(record: Record, lineage: Lineage) -> int:
-    """Half of a pair may still get what it lacks. And pg_upgrade gives the same data another system identifier."""
-    is_comparable = record.lineage is not None and record.lineage.system == lineage.system and not lineage.sources
-    return lineage.count_missing(record.position, record.lineage) if is_comparable else 0
-
-
-def _has_partner(lineage: Lineage, witnesses: Mapping[str, Witness]) -> bool:
-    others = (one.lineage for one in witnesses.values() if one.lineage is not None)
-    return any(other.name in lineage.sources and lineage.name in other.sources for other in others)
-
-
 def settle(record: Record, marks: tuple[Mark, ...], time: float) -> tuple[Record, tuple[Mark, ...]]:
     """Return a renewed record with its position of a moment ago, and the marks for the next call.
 
@@ -381,16 +340,15 @@ def settle(record: Record, marks: tuple[Mark, ...], time: float) -> tuple[Record
     if record.position is None:
         return record._replace(settled=None), ()
     earlier = [mark for mark in marks if mark.term == record.term and mark.time < time]
-    old = [mark for mark in earlier if mark.time <= time - MOMENT][-1:]
+    last_old = [mark for mark in earlier if mark.time <= time - MOMENT][-1:]
     recent = [mark for mark in earlier if mark.time > time - MOMENT]
-    settled = old[0].position if old else record.settled or record.position
-    return record._replace(settled=settled), (*old, *recent, Mark(record.term, time, record.position))
+    settled = last_old[0].position if last_old else record.settled or record.position
+    return record._replace(settled=settled), (*last_old, *recent, Mark(record.term, time, record.position))
 
 
 def mark_stale(record: Record, name: str, lineage: Lineage | None) -> Record:
     """Return the record after a server has accepted writes beside the primary, or has missed some as half of a pair."""
-    is_descendant = lineage is not None and _descends(record, lineage)
-    rejected = record.rejected | {lineage.name} if lineage and is_descendant else record.rejected
+    rejected = record.rejected | {lineage.name} if lineage and record.is_ancestor_of(lineage) else record.rejected
     return record._replace(stale=record.stale | {name}, rejected=rejected)
 
 
@@ -439,10 +397,3 @@ def is_lagging(record: Record, lineage: Lineage | None) -> bool:
     if record.settled is None or lineage.position is None:
         return lineage.is_stopped or lineage.is_connecting
     return record.is_lacked_by(lineage)
-
-
-def has_caught_up(lineage: Lineage | None, *, says_replica: bool) -> bool:
-    """Return whether a stale server has become a replica. MySQL's read_only alone does not make it one."""
-    if lineage is None:
-        return says_replica
-    return bool(lineage.sources) and not (lineage.is_connecting and lineage.position is None)

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from .position import Position, make_position
-from .succession import HostReport, Lineage, Record, Witness
+from .primary_evidence import Lineage, Position, make_position
+from .succession import HostReport, Record, Witness
 
 
 def dump_record(record: Record) -> dict[str, Any]:
-    """Return it as JSON's values."""
+    """Return a record as JSON's values."""
     return {
         **record._asdict(),
         "lineage": _dump_lineage(record.lineage),
@@ -43,20 +43,19 @@ def load_record(document: Any) -> Record:
 
 
 def dump_report(report: HostReport) -> dict[str, Any]:
-    """As `dump_record`."""
+    """Return a host's report as JSON's values."""
     witness = report.witness and {**report.witness._asdict(), "lineage": _dump_lineage(report.witness.lineage)}
     return {**report._asdict(), "record": dump_record(report.record), "witness": witness}
 
 
 def load_report(document: Any) -> HostReport:
-    """As `load_record`."""
+    """Reverse `dump_report`. It raises what `load_record` does."""
     witness = None
     if (row := document["witness"]) is not None:
-        signs = (bool(row[key]) for key in ("is_equal", "is_promoted", "is_unasked"))
-        witness = Witness(bool(row["claims"]), _load_lineage(row["lineage"]), *signs)
-        witness = witness._replace(is_read_only=bool(row.get("is_read_only")))
-    flags = bool(document["has_peer"]), bool(document.get("has_lagged"))
-    return HostReport(load_record(document["record"]), witness, *flags)
+        signs = {key: bool(row[key]) for key in ("claims", "is_equal", "is_promoted", "is_unasked")}
+        witness = Witness(lineage=_load_lineage(row["lineage"]), is_read_only=bool(row.get("is_read_only")), **signs)
+    has_peer, has_lagged = bool(document["has_peer"]), bool(document.get("has_lagged"))
+    return HostReport(load_record(document["record"]), witness, has_peer, has_lagged)
 
 
 def _dump_lineage(lineage: Lineage | None) -> dict[str, Any] | None:

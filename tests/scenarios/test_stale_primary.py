@@ -19,7 +19,7 @@ from unit.health.clusters import Cluster
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.failure_kind import FailureKind
-from lvs_agent.succession import Lineage
+from lvs_agent.primary_evidence import Lineage
 
 from . import linked_site
 from .directors.files import R1, R2

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from lvs_agent import succession_json
-from lvs_agent.succession import Lineage
+from lvs_agent.primary_evidence import Lineage
 from lvs_agent.vrrp_process.refresh import Refresh
 
 from . import linked_site

@@ -17,8 +17,8 @@ from ..control import events
 from ..failure_kind import FailureKind
 from ..plan.track_checks import read_replica_signs
 from ..pool.primary import FIRST_RESULT_TIME, Election, Opinion, Sighting, choose_opinion, elect, list_awaited
+from ..primary_evidence import Role, classify_failure
 from ..problem import Finding, make_finding
-from ..server_role import Role, classify_failure
 from ..service_key import ServerKey
 from ..succession import LAG_TIME, Record, Standing
 

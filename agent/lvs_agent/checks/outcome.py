@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple, Optional
 from ..failure_kind import FailureKind
 
 if TYPE_CHECKING:
-    from ..succession import Lineage
+    from ..primary_evidence import Lineage
 
 
 class AgentAnswer(NamedTuple):

@@ -22,8 +22,8 @@ if TYPE_CHECKING:
     from ..peers.ability import Health, Masters, Reach
     from ..peers.relay import Relay
     from ..pool.primary import Opinion
+    from ..primary_evidence import TrackedRole
     from ..problem import Finding
-    from ..server_role import TrackedRole
     from ..succession import HostReport, Record
     from ..vrrp.fitness import Fitness, Symptom
     from ..vrrp.reasons import Reason

@@ -25,7 +25,7 @@ from ..checks.protocols.tcp import TcpCheck
 from ..checks.protocols.udp import UdpCheck, trusts_silence
 from ..checks.protocols.upstream import UpstreamCheck
 from ..failure_kind import FailureKind
-from ..server_role import Role, classify_failure
+from ..primary_evidence import Role, classify_failure
 from ..vrrp.fitness import NO_PATIENCE, Patience, make_patience
 from .checkers import Real, checks_of, unsupported_settings
 from .checks import service_name, service_numbers

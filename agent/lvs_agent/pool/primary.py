@@ -14,27 +14,9 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
-from ..position import has_more
-from ..server_role import Role, keeps_clients
-from ..succession import (
-    MISSING_TIME,
-    PROMOTION_TIME,
-    Lineage,
-    Mark,
-    Record,
-    Standing,
-    Witness,
-    has_caught_up,
-    has_deposed,
-    has_outrun,
-    is_lagging,
-    judge,
-    mark_stale,
-    note_use,
-    renew,
-    settle,
-    voids,
-)
+from .. import succession
+from ..primary_evidence import Lineage, Role, has_caught_up, has_more, keeps_clients
+from ..succession import MISSING_TIME, PROMOTION_TIME, Mark, Record, Standing, Witness
 
 RIVALRY_TIME = 3.0
 """Seconds for which two servers must claim together before that counts. In a switchover, the checks of the two are not
@@ -51,7 +33,7 @@ class Sighting(NamedTuple):
     weight: 0 if it is drained. Of several successors, the heaviest is elected.
     is_equal, is_read_only, lineage: as in `Outcome`.
     is_retrying: its last attempt has failed, and it claims the role only because a retry remains.
-    says_replica: its last attempt got the response of a healthy standby.
+    says_replica: its last attempt got the response of a healthy replica.
     is_overdue: its host is much slower than usual. is_hanging: any check has waited far longer still.
     is_busy: it accepts connections, but responds too late.
     """
@@ -80,9 +62,9 @@ class Sighting(NamedTuple):
 
 
 class History(NamedTuple):
-    """since: when it got this role or was promoted. is_promoted: as in `Witness`. is_read_only: at its last pass.
+    """A server's past. since: when it got this role or was promoted. is_promoted: as in `Witness`.
 
-    kept_up_at: when it last was no replica that lags.
+    is_read_only: at its last pass. kept_up_at: when it last was no replica that lags.
     """
 
     role: Role
@@ -140,10 +122,12 @@ def choose_opinion(own: Opinion, others: list[Opinion]) -> Opinion | None:
 
 
 def _is_refuted(opinion: Opinion, by: Opinion) -> bool:
-    """An operator may elect a half that lags. That is heard at once, unlike an election in a partition."""
+    """Return whether another director's election, or the writes of its clients, prove an opinion wrong."""
+    keeps_writes = opinion.is_master and succession.voids(opinion.record, by.record)
+    is_deposed = succession.has_deposed(by.record, opinion.record) and not keeps_writes
+    # An operator may elect a half that lags. That is heard at once, unlike an election in a partition.
     is_old = opinion.tenure is not None and opinion.tenure > RIVALRY_TIME
-    is_deposed = has_deposed(by.record, opinion.record) and not (opinion.is_master and voids(opinion.record, by.record))
-    return is_deposed or (is_old and by.is_master and has_outrun(by.record, opinion.record))
+    return is_deposed or (is_old and by.is_master and succession.has_outrun(by.record, opinion.record))
 
 
 def _rank_opinion(opinion: Opinion) -> tuple[bool, int, float]:
@@ -170,84 +154,26 @@ def elect(
     present, record = (chosen, before.record) if chosen else _take_opinion(before, told, sightings)
     if record.primary not in sightings:  # the operator has removed it
         record = Record(term=record.term, stale=record.stale)
-    witnesses = {
-        name: _make_witness(
-            one,
-            histories[name],
-            was_away=name != present and histories[name].since > before.passed_at + timeout,
-            has_stayed=before.standings.get(name) is Standing.PRIMARY and before.histories[name].lineage is not None,
-        )
-        for name, one in sightings.items()
-    }
-    served = told.record.primary if told is not None and told.is_master and told.tenure is not None else ""
-    if served in sightings and sightings[served].role is Role.SILENT:  # this director may only have lost its path there
-        witnesses[served] = Witness(claims=False, is_unasked=True)
+    election = before._replace(primary=present, record=record, histories=histories)
+    witnesses = _list_witnesses(before, election, sightings, timeout)
+    if told is not None and _has_lost_path(told, sightings):
+        witnesses[told.record.primary] = Witness(claims=False, is_unasked=True)
     if chosen:
         record = _overrule(record, chosen, witnesses)
-    standings = {name: judge(record, name, witnesses) for name, one in sightings.items() if one.role is Role.CLAIMS}
-    election = before._replace(primary=present, record=record, histories=histories, standings=standings)
+
+    claimants = [name for name, one in sightings.items() if one.role is Role.CLAIMS]
+    standings = {name: succession.judge(record, name, witnesses) for name in claimants}
+    election = election._replace(record=record, standings=standings)
     primary = _choose_primary(election, sightings, timeout, now)
-
-    marks = before.marks
-    # A read-only server gets no writes, so the last primary can still follow it.
-    if primary and sightings[primary].is_steady and not (sightings[primary].is_read_only and record.primary):
-        record, marks = settle(renew(record, primary, witnesses), marks, histories[primary].passed_at)
-    since = before.since if primary == before.primary else now
-    if primary and now > since + MISSING_TIME:
-        record = record._replace(missing=0)
-    is_any_silent = any(one.role is Role.SILENT for one in sightings.values())
-    record = record._replace(misses_server=is_any_silent and record.position is not None)
-    election = election._replace(primary=primary, since=since, record=record, marks=marks)
-    rivals = _list_rivals(election, sightings)
-    return election._replace(
-        record=_update_stale(election, rivals, sightings),
-        rivals=rivals,
-        passed_at=histories[primary].passed_at if primary else before.passed_at,
-    )
-
-
-def _overrule(record: Record, chosen: str, witnesses: Mapping[str, Witness]) -> Record:
-    """Return the record by an operator's choice, which no other present claimant may undo."""
-    record = renew(record, chosen, witnesses)._replace(is_unused=False)
-    for name, one in witnesses.items():
-        if name != chosen and one.claims and one.lineage is not None and one.lineage.descends_from(record.lineage):
-            record = mark_stale(record, name, one.lineage)
-    return record
-
-
-def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: float) -> list[str]:
-    """Return the servers whose next response may complete a switchover, and which are therefore asked more often.
-
-    A switchover needs two responses. If each came at its usual time, clients would wait for the later one.
-    """
-    own = sightings.get(election.primary)
-    if own is None or not own.is_steady or own.is_overdue or own.is_hanging:
-        is_recent = now < election.passed_at + PROMOTION_TIME
-        awaited = [name for name, one in sightings.items() if one.role is Role.DENIES or one.is_replica]
-        if own is not None and own.role is Role.SILENT and not own.is_busy and election.record.position is not None:
-            awaited.append(election.primary)  # it has the clients, and may return without its data
-        return awaited if is_recent else []
-    successors = (name for name, standing in election.standings.items() if standing is Standing.SUCCESSOR)
-    is_expected = any(election.histories[name].is_promoted for name in successors if name != election.primary)
-    return [election.primary] if is_expected else []
-
-
-def _make_witness(sighting: Sighting, history: History, *, was_away: bool, has_stayed: bool) -> Witness:
-    """A drained server neither supersedes another one nor holds it back."""
-    role = sighting.role if sighting.weight else Role.SILENT
-    return Witness(
-        role is Role.CLAIMS,
-        sighting.lineage,
-        sighting.is_equal,
-        history.is_promoted,
-        is_unasked=role is Role.NOT_ASKED,
-        was_away=was_away,
-        is_read_only=sighting.is_read_only,
-        has_stayed=has_stayed,
-    )
+    election = election._replace(primary=primary, since=before.since if primary == before.primary else now)
+    if primary:
+        election = _record_primary(election, sightings[primary], witnesses, now)
+    election = election._replace(rivals=frozenset(name for name in standings if _is_rival(election, name, sightings)))
+    return election._replace(record=_record_others(election, sightings))
 
 
 def _follow(election: Election, name: str, sighting: Sighting, now: float) -> History:
+    """Return a server's history after this sighting."""
     # The silence of a primary that this process has inherited counts from now.
     first = History(sighting.role, now, sighting.passed_at if sighting.role is Role.CLAIMS else now)
     before = election.histories.get(name, first)
@@ -263,7 +189,7 @@ def _follow(election: Election, name: str, sighting: Sighting, now: float) -> Hi
         is_replica=sighting.is_replica,
         is_promoted=is_rising and is_expected and (before.is_replica or before.is_promoted),
         is_read_only=sighting.is_read_only if sighting.is_steady else before.is_read_only,
-        kept_up_at=min(before.kept_up_at, now) if is_lagging(election.record, sighting.lineage) else now,
+        kept_up_at=min(before.kept_up_at, now) if succession.is_lagging(election.record, sighting.lineage) else now,
         lineage=sighting.lineage,
     )
 
@@ -277,14 +203,15 @@ def _take_opinion(own: Election, opinion: Opinion | None, sightings: Mapping[str
     if opinion is None or opinion.record.primary not in sightings:
         return own.primary, own.record
     told, advised = opinion.record, sightings[opinion.record.primary]
-    record = _merge_records(own.record, told) if told.primary == own.record.primary else told
     is_unpromoted = advised.is_replica and told.lineage is not None and not told.is_of_pair
-    may_serve = advised.role is Role.NOT_ASKED or (advised.is_steady and not (advised.is_read_only or is_unpromoted))
-    if may_serve and opinion.tenure is not None:
-        return told.primary, record
+    takes_writes = advised.is_steady and not advised.is_read_only and not is_unpromoted
+    is_usable = opinion.tenure is not None and (takes_writes or advised.role is Role.NOT_ASKED)
     if told.primary == own.record.primary:
-        return own.primary, record
-    return ("", record) if told.term > own.record.term and not advised.is_replica else (own.primary, own.record)
+        return told.primary if is_usable else own.primary, _merge_records(own.record, told)
+    if is_usable:
+        return told.primary, told
+    is_later = told.term > own.record.term and not advised.is_replica
+    return ("", told) if is_later else (own.primary, own.record)
 
 
 def _merge_records(own: Record, told: Record) -> Record:
@@ -294,52 +221,51 @@ def _merge_records(own: Record, told: Record) -> Record:
     is_outdated = own.position is None or told.term > own.term or has_more(told.position, own.position)
     if own.lineage is None or (told.position is not None and is_outdated):
         return told
-    return note_use(told, own.lineage)._replace(lineage=own.lineage, settled=own.settled)
+    return succession.note_use(told, own.lineage)._replace(lineage=own.lineage, settled=own.settled)
 
 
-def _list_rivals(election: Election, sightings: Mapping[str, Sighting]) -> frozenset[str]:
-    histories, primary = election.histories, election.primary
-    return frozenset(
-        name
-        for name, standing in election.standings.items()
-        if primary not in ("", name)
-        and standing.is_rival
-        and not (histories[name].is_read_only or histories[primary].is_read_only or sightings[name].is_retrying)
-        and min(histories[name].passed_at, histories[primary].passed_at)
-        >= max(histories[name].since, election.since) + RIVALRY_TIME
-    )
+def _list_witnesses(
+    before: Election, election: Election, sightings: Mapping[str, Sighting], timeout: float
+) -> dict[str, Witness]:
+    """Return the servers as succession.py sees them. A drained one neither supersedes another nor holds it back."""
+    return {
+        name: Witness(
+            claims=one.role is Role.CLAIMS and bool(one.weight),
+            lineage=one.lineage,
+            is_equal=one.is_equal,
+            is_promoted=election.histories[name].is_promoted,
+            is_unasked=one.role is Role.NOT_ASKED and bool(one.weight),
+            was_away=name != election.primary and election.histories[name].since > before.passed_at + timeout,
+            is_read_only=one.is_read_only,
+            has_stayed=before.standings.get(name) is Standing.PRIMARY and before.histories[name].lineage is not None,
+        )
+        for name, one in sightings.items()
+    }
 
 
-def _update_stale(election: Election, rivals: frozenset[str], sightings: Mapping[str, Sighting]) -> Record:
-    """Return the record with the servers that are stale now."""
-    record = election.record
-    for name, one in sightings.items():
-        if name == record.primary or has_caught_up(one.lineage, says_replica=one.is_replica):
-            record = record._replace(stale=record.stale - {name})
-        elif election.primary and _has_missed_writes(election, name, is_rival=name in rivals):
-            record = mark_stale(record, name, one.lineage)
-    return record._replace(stale=record.stale.intersection(sightings))
+def _has_lost_path(told: Opinion, sightings: Mapping[str, Sighting]) -> bool:
+    """Return whether the master sends its clients to a server that is silent here, and so may well be working."""
+    served = sightings.get(told.record.primary)
+    return told.is_master and told.tenure is not None and served is not None and served.role is Role.SILENT
 
 
-def _has_missed_writes(election: Election, name: str, *, is_rival: bool) -> bool:
-    """Return whether the primary has worked on while another server got none of its writes."""
-    history, standing = election.histories[name], election.standings.get(name)
-    worked_at = election.histories[election.primary].passed_at
-    if standing is Standing.BEHIND:
-        return worked_at > history.since
-    is_cut_off = history.is_replica and worked_at > history.kept_up_at + RIVALRY_TIME
-    return is_cut_off or (is_rival and not history.is_promoted and standing is not Standing.UNTOLD)
+def _overrule(record: Record, chosen: str, witnesses: Mapping[str, Witness]) -> Record:
+    """Return the record by an operator's choice, which no other present claimant may undo."""
+    record = succession.renew(record, chosen, witnesses)._replace(is_unused=False)
+    for name, one in witnesses.items():
+        if name != chosen and one.claims and one.lineage is not None and one.lineage.descends_from(record.lineage):
+            record = succession.mark_stale(record, name, one.lineage)
+    return record
 
 
 def _choose_primary(election: Election, sightings: Mapping[str, Sighting], timeout: float, now: float) -> str:
-    """election: with the present histories and standings."""
-    present, histories, standings = election.primary, election.histories, election.standings
-    able = _list_able(election, sightings)
-    own = sightings.get(present)
-    if own is None:
+    """Return the server that gets the clients, or "". election: with the present histories and standings."""
+    present, able = election.primary, _list_able(election, sightings)
+    if present not in sightings:
         return _choose_first(election, able, sightings, now)
-    is_refused = present in standings and present not in able
-    if is_refused or not keeps_clients(own.role, now - histories[present].passed_at, timeout):
+    own, silence = sightings[present], now - election.histories[present].passed_at
+    is_refused = present in election.standings and present not in able
+    if is_refused or not keeps_clients(own.role, silence, timeout):
         # Without a successor, a reset would only take a slow database from the clients that it still serves.
         return next(iter(able), present if own.is_busy else "")
     usable = [name for name in able if sightings[name].weight and name != present]
@@ -347,22 +273,19 @@ def _choose_primary(election: Election, sightings: Mapping[str, Sighting], timeo
 
 
 def _list_able(election: Election, sightings: Mapping[str, Sighting]) -> list[str]:
-    """Return the claimants that may get the clients, the best first."""
+    """Return the claimants that may get the clients, the best first. Among equals, the order of the file stays."""
     record, standings = election.record, election.standings
+
+    def rank(name: str) -> tuple[int, ...]:
+        standing, weight = standings[name], sightings[name].weight
+        is_usable = bool(weight), not election.histories[name].is_read_only, standing.may_serve
+        has_data = standing is Standing.DESCENDANT, name == record.primary, standing is Standing.EQUAL
+        return (*is_usable, *has_data, weight)
+
     is_first = not record.primary  # also if the operator has removed the last one
     able = [name for name, one in standings.items() if one.may_serve or (is_first and one is Standing.STALE)]
-    return sorted(
-        (name for name in able if sightings[name].is_steady or name == election.primary),
-        key=lambda name: (
-            not sightings[name].weight,
-            election.histories[name].is_read_only,
-            not standings[name].may_serve,
-            standings[name] is not Standing.DESCENDANT,
-            name != record.primary,
-            standings[name] is not Standing.EQUAL,
-            -sightings[name].weight,
-        ),
-    )
+    steady = [name for name in able if sightings[name].is_steady or name == election.primary]
+    return sorted(steady, key=rank, reverse=True)
 
 
 def _choose_first(election: Election, able: list[str], sightings: Mapping[str, Sighting], now: float) -> str:
@@ -370,20 +293,20 @@ def _choose_first(election: Election, able: list[str], sightings: Mapping[str, S
 
     Before the first election, only the order of the file tells a MySQL primary from a replica that hides its sources.
     """
-    histories = election.histories.values()
-    if not able or any(one.role is Role.UNKNOWN and now < one.since + FIRST_RESULT_TIME for one in histories):
+    unknown = (one for one in election.histories.values() if one.role is Role.UNKNOWN)
+    if not able or any(now < one.since + FIRST_RESULT_TIME for one in unknown):
         return ""
     best = sightings[able[0]]
-    if not election.record.primary and best.lineage is not None and best.lineage.hides_sources and not best.is_equal:
-        earlier = (one for one in sightings.values() if one.weight > best.weight)
-        return "" if any(one.role is not Role.CLAIMS and not one.says_replica for one in earlier) else able[0]
-    return able[0]
+    may_be_replica = best.lineage is not None and best.lineage.hides_sources and not best.is_equal
+    preferred = (one for one in sightings.values() if one.weight > best.weight)
+    may_have_source = any(one.role is not Role.CLAIMS and not one.says_replica for one in preferred)
+    return "" if may_be_replica and may_have_source and not election.record.primary else able[0]
 
 
 def _may_replace(election: Election, own: Sighting, name: str, other: Sighting) -> bool:
     """Return whether an able claimant takes the clients from a primary that could keep them. own: that primary."""
     present, history = election.histories[election.primary], election.histories[name]
-    if not own.weight:
+    if not own.weight:  # drained
         return True
     if present.is_read_only is not history.is_read_only:
         return present.is_read_only
@@ -396,3 +319,64 @@ def _may_replace(election: Election, own: Sighting, name: str, other: Sighting) 
         is_fresh = history.is_promoted and present.passed_at < history.since + RIVALRY_TIME
         return own.says_replica or (is_failing and is_fresh)
     return own.role is Role.SILENT or (own.role is Role.NOT_ASKED and election.standings[name] is not Standing.EQUAL)
+
+
+def _record_primary(election: Election, own: Sighting, witnesses: Mapping[str, Witness], now: float) -> Election:
+    """Return the election with what its primary has just told. own: that primary."""
+    record, marks, passed_at = election.record, election.marks, election.histories[election.primary].passed_at
+    is_stand_in = own.is_read_only and bool(record.primary)  # it gets no writes, so the last one can still follow it
+    if own.is_steady and not is_stand_in:
+        record, marks = succession.settle(succession.renew(record, election.primary, witnesses), marks, passed_at)
+    if now > election.since + MISSING_TIME:
+        record = record._replace(missing=0)
+    return election._replace(record=record, marks=marks, passed_at=passed_at)
+
+
+def _is_rival(election: Election, name: str, sightings: Mapping[str, Sighting]) -> bool:
+    """Return whether a claimant has accepted writes beside the primary for RIVALRY_TIME."""
+    if election.primary in ("", name) or not election.standings[name].is_rival or sightings[name].is_retrying:
+        return False
+    own, primary = election.histories[name], election.histories[election.primary]
+    has_lasted = min(own.passed_at, primary.passed_at) >= max(own.since, election.since) + RIVALRY_TIME
+    return has_lasted and not own.is_read_only and not primary.is_read_only
+
+
+def _record_others(election: Election, sightings: Mapping[str, Sighting]) -> Record:
+    """Return the record with the servers that are stale now, and with whether one is silent."""
+    record = election.record
+    for name, one in sightings.items():
+        if name == record.primary or has_caught_up(one.lineage, says_replica=one.is_replica):
+            record = record._replace(stale=record.stale - {name})
+        elif election.primary and _has_missed_writes(election, name):
+            record = succession.mark_stale(record, name, one.lineage)
+    misses_server = record.position is not None and any(one.role is Role.SILENT for one in sightings.values())
+    return record._replace(stale=record.stale.intersection(sightings), misses_server=misses_server)
+
+
+def _has_missed_writes(election: Election, name: str) -> bool:
+    """Return whether the primary has worked on while another server got none of its writes."""
+    history, standing = election.histories[name], election.standings.get(name)
+    worked_at = election.histories[election.primary].passed_at
+    if standing is Standing.BEHIND:
+        return worked_at > history.since
+    is_cut_off = history.is_replica and worked_at > history.kept_up_at + RIVALRY_TIME
+    is_second_primary = name in election.rivals and not history.is_promoted and standing is not Standing.UNTOLD
+    return is_cut_off or is_second_primary
+
+
+def list_awaited(election: Election, sightings: Mapping[str, Sighting], now: float) -> list[str]:
+    """Return the servers whose next response may complete a switchover, and which are therefore asked more often.
+
+    A switchover needs two responses. If each came at its usual time, clients would wait for the later one.
+    """
+    own = sightings.get(election.primary)
+    if own is not None and own.is_steady and not own.is_overdue and not own.is_hanging:
+        successors = (name for name, standing in election.standings.items() if standing is Standing.SUCCESSOR)
+        is_demotion_due = any(election.histories[name].is_promoted for name in successors if name != election.primary)
+        return [election.primary] if is_demotion_due else []
+    if now >= election.passed_at + PROMOTION_TIME:
+        return []
+    replicas = [name for name, one in sightings.items() if one.role is Role.DENIES or one.is_replica]
+    is_down = own is not None and own.role is Role.SILENT and not own.is_busy
+    may_return_without_data = is_down and election.record.position is not None
+    return [*replicas, election.primary] if may_return_without_data else replicas

@@ -12,14 +12,13 @@ from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
 from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition
-from ..server_role import Role, TrackedRole
+from ..primary_evidence import Lineage, Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
 from .hold import Failures, Hold
 
 if TYPE_CHECKING:
     from ..plan.track_checks import Condition, TrackCheck
-    from ..succession import Lineage
 
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`

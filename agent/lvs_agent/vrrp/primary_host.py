@@ -11,31 +11,12 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Mapping
 from types import MappingProxyType
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from ..server_role import Role, TrackedRole
-from ..succession import (
-    LAG_TIME,
-    MISSING_TIME,
-    PROMOTION_TIME,
-    HostReport,
-    Mark,
-    Record,
-    Standing,
-    Witness,
-    has_caught_up,
-    has_written_since,
-    is_lagging,
-    judge,
-    mark_stale,
-    renew,
-    settle,
-    voids,
-)
+from .. import succession
+from ..primary_evidence import Position, Role, TrackedRole, has_caught_up
+from ..succession import LAG_TIME, MISSING_TIME, PROMOTION_TIME, HostReport, Mark, Record, Standing, Witness
 from .reasons import Reason
-
-if TYPE_CHECKING:
-    from ..position import Position
 
 HERE, ELSEWHERE = "here", "elsewhere"
 RIVALRY_TIME = 5.0
@@ -83,7 +64,7 @@ class Host(NamedTuple):
         if self.record.primary != HERE:
             return None
         has_deposed = bool(self.predecessor) and not self.record.is_of_pair
-        has_written = has_written_since(self.record, self.alone_since)
+        has_written = succession.has_written_since(self.record, self.alone_since)
         return choose_precedence(self.record, has_deposed=has_deposed, has_written=has_written)
 
     @property
@@ -105,6 +86,11 @@ class View(NamedTuple):
     reports: Mapping[str, HostReport]
     is_linked: bool
     peers: Collection[str]
+
+    @property
+    def hears_master(self) -> bool:
+        """Whether another host is master, and its database works."""
+        return self.master_heard_at > -math.inf
 
 
 def choose_precedence(record: Record, *, has_deposed: bool, has_written: bool) -> Reason | None:
@@ -135,56 +121,67 @@ def begin(stored: HostReport | None, now: float, *, was_master: bool, is_first: 
 
 
 def follow(before: Host, view: View, now: float) -> Host:
-    """Return the state after this view."""
-    role = view.role
+    """Return the state after this view: what the database says, what the other hosts know, and the standing by both."""
+    host, witness = _follow_database(before, view, now)
+    host = _follow_peers(host, view, now)
+    record, role = host.record, view.role
+    standing = _judge(record, witness, view) if witness.claims else None
+    has_lasted = view.master_heard_at >= host.since + RIVALRY_TIME
+    kept_up_at = min(host.kept_up_at, now) if succession.is_lagging(record, role.lineage) else now
+    host = host._replace(
+        standing=standing,
+        is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_lasted,
+        kept_up_at=kept_up_at,
+        has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
+    )
+    is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
+    if has_caught_up(role.lineage, says_replica=host.is_replica) or (record.primary == HERE and is_latest):
+        record = record._replace(stale=frozenset())
+    elif _has_missed_writes(host, witness, view.master_heard_at):
+        record = succession.mark_stale(record, HERE, role.lineage)
+    if host.may_be_outdated and standing is not None and _needs_confirmation(record, standing, role):
+        standing = Standing.UNCONFIRMED
+    return host._replace(record=record, standing=standing)
+
+
+def _follow_database(before: Host, view: View, now: float) -> tuple[Host, Witness]:
+    """Return the state with what this host's database has just told its check, and that witness."""
+    role, last = view.role, before.witness or Witness(claims=False)
     claims = role.role is Role.CLAIMS
     is_replica = role.says_replica or bool(role.lineage and role.lineage.sources)
-    had_claimed = before.witness is not None and before.witness.claims and before.is_replica is is_replica
-    since = before.since if claims and had_claimed and not view.is_master else now
-    was_promoted = before.is_replica or (before.witness is not None and before.witness.is_promoted)
-    is_promoted = claims and was_promoted and not is_replica and view.master_heard_at < since + PROMOTION_TIME
+    is_same_claim = claims and last.claims and before.is_replica is is_replica
+    since = before.since if is_same_claim and not view.is_master else now
     served_at = now if view.is_master else before.served_at
-    was_away = since > served_at + role.timeout
-    is_unasked = role.role is Role.NOT_ASKED
-    witness = Witness(claims, role.lineage, role.is_equal, is_promoted, is_unasked, was_away, role.is_read_only)
-    had_told = before.witness is not None and before.witness.lineage is not None
-    witness = witness._replace(has_stayed=had_told and before.standing is Standing.PRIMARY)
+    has_turned = claims and not is_replica and (before.is_replica or last.is_promoted)
+    witness = Witness(
+        claims,
+        role.lineage,
+        role.is_equal,
+        is_promoted=has_turned and view.master_heard_at < since + PROMOTION_TIME,
+        is_unasked=role.role is Role.NOT_ASKED,
+        was_away=since > served_at + role.timeout,
+        is_read_only=role.is_read_only,
+        has_stayed=last.lineage is not None and before.standing is Standing.PRIMARY,
+    )
+    return before._replace(witness=witness, is_replica=is_replica, since=since, served_at=served_at), witness
 
+
+def _follow_peers(before: Host, view: View, now: float) -> Host:
+    """Return the state with the elections that the other hosts know, and with which of those hosts are heard."""
     missed_at = dict.fromkeys(view.peers, now) | {name: before.missed_at.get(name, now) for name in view.reports}
     returned = [name for name in view.reports if now < missed_at[name] + RIVALRY_TIME]
     record = _learn_of_successor(_void_elections(before.record, view, returned), view)
-    standing = _judge(record, witness, view) if claims else None
-    has_lasted = view.master_heard_at >= since + RIVALRY_TIME
-    kept_up_at = min(before.kept_up_at, now) if is_lagging(record, role.lineage) else now
-    is_heard_by_all = missed_at.keys() == view.reports.keys()
-    predecessor = before.predecessor if before.predecessor in view.peers else ""
-    host = before._replace(
+    hears_any, hears_all = bool(view.reports), missed_at.keys() == view.reports.keys()
+    may_be_outdated = before.may_be_outdated and view.is_linked and not hears_any and not view.is_master
+    remembers_peer = before.has_peer and (may_be_outdated or now < before.reported_at + PEER_MEMORY)
+    return before._replace(
         record=record,
-        witness=witness,
-        is_replica=is_replica,
-        since=since,
-        served_at=served_at,
-        is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_lasted,
-        standing=standing,
-        kept_up_at=kept_up_at,
-        has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
-        predecessor=_find_predecessor(predecessor, record, view.reports),
+        predecessor=_find_predecessor(before.predecessor, record, view),
         missed_at=missed_at,
-        alone_since=None if is_heard_by_all else before.alone_since or record.position,
-    )
-    is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
-    if has_caught_up(role.lineage, says_replica=is_replica) or (record.primary == HERE and is_latest):
-        record = record._replace(stale=frozenset())
-    elif _has_missed_writes(host, witness, view.master_heard_at):
-        record = mark_stale(record, HERE, role.lineage)
-
-    may_be_outdated = before.may_be_outdated and view.is_linked and not view.reports and not view.is_master
-    if may_be_outdated and standing is not None and _needs_confirmation(record, standing, role):
-        standing = Standing.UNCONFIRMED
-    reported_at = now if view.reports else before.reported_at
-    has_peer = bool(view.reports) or (before.has_peer and (may_be_outdated or now < reported_at + PEER_MEMORY))
-    return host._replace(
-        record=record, has_peer=has_peer, reported_at=reported_at, may_be_outdated=may_be_outdated, standing=standing
+        alone_since=None if hears_all else before.alone_since or record.position,
+        may_be_outdated=may_be_outdated,
+        has_peer=hears_any or remembers_peer,
+        reported_at=now if hears_any else before.reported_at,
     )
 
 
@@ -193,14 +190,14 @@ def confirm(host: Host, view: View, now: float, *, is_chosen: bool = False) -> H
 
     The nodes of a cluster and read-only servers need no record.
     """
-    witness = host.witness
-    if witness is None or not witness.claims or (witness.is_read_only and host.record.primary):
+    witness = host.witness or Witness(claims=False)
+    is_stand_in = witness.is_read_only and bool(host.record.primary)
+    is_cluster_node = witness.is_equal and not host.is_replica
+    if not witness.claims or is_stand_in or is_cluster_node:
         return host
-    if witness.is_equal and not host.is_replica:
-        return host
-    record = renew(host.record, HERE, _list_witnesses(host.record, witness, view.reports))
+    record = succession.renew(host.record, HERE, _list_witnesses(host.record, witness, view.reports))
     record = record._replace(stale=frozenset(), is_unused=record.is_unused and not is_chosen)
-    record, marks = settle(record, host.marks, now)
+    record, marks = succession.settle(record, host.marks, now)
     elected_at = min(host.elected_at, now) if record.term == host.record.term else now
     if now > elected_at + MISSING_TIME:
         record = record._replace(missing=0)
@@ -214,14 +211,14 @@ def _judge(record: Record, own: Witness, view: View) -> Standing:
     its adverts show that it works.
     """
     witnesses = _list_witnesses(record, own, view.reports)
-    if view.master_heard_at > -math.inf:
+    if view.hears_master:
         witnesses.setdefault(ELSEWHERE, Witness(claims=True))
     for name, report in view.reports.items():
         lineage = None if report.witness is None else report.witness.lineage
-        is_rejected = HERE in report.record.stale and lineage is not None and lineage.name in report.record.rejected
+        is_rejected = lineage is not None and report.record.has_rejected(HERE, lineage)
         if is_rejected or report.record.term < record.term:
-            record = mark_stale(record, _name_host(name), lineage)
-    return judge(record, HERE, witnesses)
+            record = succession.mark_stale(record, _name_host(name), lineage)
+    return succession.judge(record, HERE, witnesses)
 
 
 def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
@@ -229,16 +226,19 @@ def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
     if host.standing is Standing.BEHIND:
         return worked_at > host.since + NOTICE_TIME
     is_cut_off = host.is_replica and worked_at > host.kept_up_at + RIVALRY_TIME
-    return is_cut_off or (host.is_rival and not witness.is_promoted and host.standing is not Standing.UNTOLD)
+    is_second_primary = host.is_rival and not witness.is_promoted and host.standing is not Standing.UNTOLD
+    return is_cut_off or is_second_primary
 
 
-def _find_predecessor(before: str, record: Record, reports: Mapping[str, HostReport]) -> str:
+def _find_predecessor(before: str, record: Record, view: View) -> str:
+    """Return the linked host that last called itself the primary, or "" once it knows of this host's election."""
+    reports, known = view.reports, before if before in view.peers else ""
     if record.primary != HERE:
-        return next((name for name, one in reports.items() if _is_primary(one, record)), before)
-    before = next(
-        (name for name, one in reports.items() if one.record.is_unused and one.record.primary == HERE), before
-    )
-    return "" if before in reports and reports[before].record.term >= record.term else before
+        return next((name for name, one in reports.items() if _is_primary(one, record)), known)
+    unused = (name for name, one in reports.items() if one.record.primary == HERE and one.record.is_unused)
+    name = next(unused, known)
+    has_learnt = name in reports and reports[name].record.term >= record.term
+    return "" if has_learnt else name
 
 
 def _void_elections(record: Record, view: View, returned: list[str]) -> Record:
@@ -247,10 +247,11 @@ def _void_elections(record: Record, view: View, returned: list[str]) -> Record:
     returned: the hosts that were cut off until now. Any other that is the primary has got the VIPs from this one. But a
     third host may hear of an election first, and pass it on.
     """
-    is_serving = record.primary == HERE and view.is_master and view.role.role is Role.CLAIMS
-    others = [one.record for name, one in view.reports.items() if name in returned or one.record.primary != HERE]
-    for other in others if is_serving and not view.role.is_read_only else ():
-        if voids(record, other) and other.lineage is not None:
+    takes_writes = view.is_master and view.role.role is Role.CLAIMS and not view.role.is_read_only
+    if record.primary != HERE or not takes_writes:
+        return record
+    for other in (one.record for name, one in view.reports.items() if name in returned or one.record.primary != HERE):
+        if succession.voids(record, other) and other.lineage is not None:
             record = record._replace(term=other.term + 1, rejected=record.rejected | {other.lineage.name})
     return record
 
@@ -260,22 +261,21 @@ def _learn_of_successor(record: Record, view: View) -> Record:
 
     A primary that still passes does not believe the adverts alone: after a partition, VRRP may prefer the stale one.
     """
-    stale = frozenset([HERE]) if record.primary == HERE else record.stale
-    latest = max((one.record for one in view.reports.values()), key=_rank_record, default=Record())
-    is_update = latest.term == record.term and latest.primary == HERE and record.primary != HERE
+    was_primary = record.primary == HERE
+    stale = frozenset([HERE]) if was_primary else record.stale
+    told = (one.record for one in view.reports.values())
+    latest = max(told, key=lambda one: (one.term, one.primary == HERE), default=Record())
+    is_update = latest.term == record.term and latest.primary == HERE and not was_primary
     if latest.term > record.term or is_update:
         rejected = latest.rejected | record.rejected if stale and is_update else latest.rejected
         return latest._replace(primary=ELSEWHERE, stale=stale, rejected=rejected)
-    if view.master_heard_at > -math.inf and (record.primary != HERE or view.role.role is not Role.CLAIMS):
+    if view.hears_master and not (was_primary and view.role.role is Role.CLAIMS):
         return record._replace(primary=ELSEWHERE, stale=stale)
     return record
 
 
-def _rank_record(record: Record) -> tuple[int, bool]:
-    return record.term, record.primary == HERE
-
-
 def _list_witnesses(record: Record, own: Witness, reports: Mapping[str, HostReport]) -> dict[str, Witness]:
+    """Return the databases of all hosts, under the names that this host's record has for them."""
     witnesses = {HERE: own}
     for name, report in reports.items():
         if report.witness is not None:
@@ -284,6 +284,7 @@ def _list_witnesses(record: Record, own: Witness, reports: Mapping[str, HostRepo
 
 
 def _is_primary(report: HostReport, record: Record) -> bool:
+    """Return whether the sender of a report is the primary of this record's term."""
     return report.record.primary == HERE and report.record.term == record.term
 
 

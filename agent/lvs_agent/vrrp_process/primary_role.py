@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`one_primary` in a tracked check or script: applies vrrp/primary_host.py to the virtual routers.
 
-A host that passes without a right to the writes is in FAULT, like a standby. A master whose application is silent, or
+A host that passes without a right to the writes is in FAULT, like a replica. A master whose application is silent, or
 cannot be asked, keeps the VIPs and offers them, so only a successor takes them. A read-only database gets the VIPs only
 while no other accepts writes.
 """
@@ -16,21 +16,11 @@ from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import HIGHEST_PRIORITY
 
-from .. import primary_advice
+from .. import primary_advice, succession
 from ..ipc import messages
+from ..primary_evidence import Role, TrackedRole, keeps_clients
 from ..problem import Finding, make_finding
-from ..server_role import Role, keeps_clients
-from ..succession import (
-    HostReport,
-    Record,
-    Standing,
-    has_deposed,
-    has_outrun,
-    has_written_since,
-    is_of_master,
-    may_be_split,
-    voids,
-)
+from ..succession import HostReport, Record, Standing
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE
 from ..vrrp.planned import LOWEST_PRIORITY
@@ -76,7 +66,8 @@ class PrimaryRole:
         self._by_checks: dict[frozenset[tuple[str, str]], Host] = {}
         """The last state for each set of tracked objects, from which an instance with a new VIP continues."""
         self._published: Mapping[str, HostReport] = {}
-        self._told: dict[str, tuple[messages.PeerPrimaries, float]] = {}
+        self._told: dict[str, messages.PeerPrimaries] = {}
+        self._told_at: dict[str, float] = {}
         """By linked host: its last message, and when that arrived."""
         self._records: Mapping[str, Record] = {}
         self._masters_records: dict[str, Mapping[str, Record]] = {}
@@ -95,8 +86,8 @@ class PrimaryRole:
 
     def on_peer(self, message: messages.PeerPrimaries) -> None:
         """Take what a linked host knows."""
-        before = self._told[message.peer][0].reports if message.peer in self._told else {}
-        self._told[message.peer] = (message, self._loop.now())
+        before = self._told[message.peer].reports if message.peer in self._told else {}
+        self._told[message.peer], self._told_at[message.peer] = message, self._loop.now()
         if message.reports != before:
             for name in [name for name in self._hosts if name in self._routers]:
                 self._apply(self._routers[name])
@@ -104,7 +95,7 @@ class PrimaryRole:
         self._masters_records[message.peer] = {
             service: one.record
             for service, one in message.opinions.items()
-            if is_of_master(one.record, known.get(service), is_master=one.is_master)
+            if succession.is_of_master(one.record, known.get(service), is_master=one.is_master)
         }
         self.on_records(self._records)
 
@@ -118,7 +109,7 @@ class PrimaryRole:
         self._alone_since = {
             service: self._alone_since.get(service, record)
             for service, record in records.items()
-            if may_be_split(record, are_heard)
+            if succession.may_be_split(record, are_heard)
         }
         self._precedences = set(filter(None, map(self._find_precedence, records)))
         if self._precedences != before:
@@ -126,21 +117,21 @@ class PrimaryRole:
                 self._apply(router)
 
     def _find_precedence(self, service: str) -> Reason | None:
+        """Return why the election of a service should make this director win against another master."""
         record = self._records[service]
-        masters = (self._masters_records.get(peer, {}).get(service) for peer in self.list_peers())
-        opinions = (told.opinions.get(service) for told in self._list_heard().values())
-        has_replaced = any(has_deposed(record, one) or has_outrun(record, one) for one in masters if one is not None)
+        masters = filter(None, (self._masters_records.get(peer, {}).get(service) for peer in self.list_peers()))
+        opinions = filter(None, (told.opinions.get(service) for told in self._list_heard().values()))
+        has_replaced = any(succession.has_deposed(record, one) or succession.has_outrun(record, one) for one in masters)
         # A director that has just lost the VIPs could preempt before it has given up its election.
-        has_voided = any(voids(record, one.record) for one in opinions if one is not None)
-        return primary_host.choose_precedence(
-            record,
-            has_deposed=has_replaced or has_voided,
-            has_written=has_written_since(record, self._alone_since.get(service, record).position),
-        )
+        has_voided = any(succession.voids(record, one.record) for one in opinions)
+        has_written = succession.has_written_since(record, self._alone_since.get(service, record).position)
+        return primary_host.choose_precedence(record, has_deposed=has_replaced or has_voided, has_written=has_written)
 
     def _list_heard(self) -> dict[str, messages.PeerPrimaries]:
+        """Return the last messages of the linked hosts that still report."""
         now, peers = self._loop.now(), self.list_peers()
-        return {peer: told for peer, (told, at) in self._told.items() if peer in peers and now < at + REPORT_LIFETIME}
+        recent = (peer for peer, told_at in self._told_at.items() if now < told_at + REPORT_LIFETIME)
+        return {peer: self._told[peer] for peer in recent if peer in peers}
 
     def on_master(self, name: str) -> None:
         """Record the election at once, because the former primary may return at any time."""
@@ -152,7 +143,7 @@ class PrimaryRole:
         self._hosts = {names[name]: host for name, host in self._hosts.items() if name in names}
 
     def trust(self, names: Iterable[str]) -> None:
-        """By a takeover, an operator says that this host has the right data.
+        """Let these instances take their VIPs: by a takeover, an operator says that this host has the right data.
 
         A replica has to be promoted first. So has one that may be a replica, unless there is no master.
         """
@@ -179,11 +170,10 @@ class PrimaryRole:
     def detect(self, name: str) -> None:
         """Add and remove the reasons of one instance."""
         router = self._routers[name]
-        roles = [self._tracking.roles[key] for key in self._list_keys(router)]
+        roles = self._list_roles(router)
         if doubted := self._list_doubted(router):
-            self._arbiter.add(
-                name, Reason.ROLE_IN_DOUBT, f"{' '.join(doubted[0])} does not tell whether it is the primary"
-            )
+            kind, check = doubted[0]
+            self._arbiter.add(name, Reason.ROLE_IN_DOUBT, f"{kind} {check} does not tell whether it is the primary")
         else:
             self._arbiter.remove(name, Reason.ROLE_IN_DOUBT)
         if any(each.is_read_only for each in roles):
@@ -192,13 +182,7 @@ class PrimaryRole:
             self._arbiter.remove(name, Reason.READ_ONLY)
         own = self._hosts[name].precedence if name in self._hosts else None
         precedence = next((reason for reason in PRECEDENCES if reason is own or reason in self._precedences), None)
-        gives_lease = precedence is Reason.UNHEARD_WRITES and Reason.SERVES_LESS in self._arbiter.list_reasons(name)
-        held = precedence if self._is_master(router) and not gives_lease else None
-        if held is not None:  # first, so that the priority does not fall in between
-            self._arbiter.add(name, held)
-        for reason in PRECEDENCES:
-            if reason is not held:
-                self._arbiter.remove(name, reason)
+        self._hold_precedence(name, precedence if self._is_master(router) else None)
         gives_way = router.machine.master and router.machine.master_priority in (LOWEST_PRIORITY, READ_ONLY_PRIORITY)
         accepts_writes = bool(roles) and all(each.role is Role.CLAIMS and not each.is_read_only for each in roles)
         if gives_way and accepts_writes and router.machine.state is State.BACKUP and not self._find_refusal(name):
@@ -207,11 +191,21 @@ class PrimaryRole:
             self._is_reviewing = True
             self._loop.wake(self, self._loop.now() + INTERVAL, self._review)
 
+    def _hold_precedence(self, name: str, precedence: Reason | None) -> None:
+        """Give an instance this one of the PRECEDENCES, and no other."""
+        gives_lease = precedence is Reason.UNHEARD_WRITES and Reason.SERVES_LESS in self._arbiter.list_reasons(name)
+        held = None if gives_lease else precedence
+        if held is not None:  # first, so that the priority does not fall in between
+            self._arbiter.add(name, held)
+        for reason in PRECEDENCES:
+            if reason is not held:
+                self._arbiter.remove(name, reason)
+
     def list_replicas(self, router: VirtualRouter) -> list[tuple[str, str]]:
         """Return the checks and scripts that pass, but count as failed because the database awaits its promotion."""
         refusal, keys = self._find_refusal(router.plan.name), self._list_keys(router)
         is_replica = refusal in (Standing.REPLICA, Standing.LAGGING, Standing.UNTOLD)
-        is_read_only = any(self._tracking.roles[key].is_read_only for key in keys)
+        is_read_only = any(each.is_read_only for each in self._list_roles(router))
         return keys if refusal is not None and (is_replica or is_read_only) else []
 
     def describe(self, router: VirtualRouter, tracked: track.Tracked) -> status_types.Tracked:
@@ -230,11 +224,12 @@ class PrimaryRole:
                 yield from self._advise(router, self._hosts[name])
 
     def _advise(self, router: VirtualRouter, host: Host) -> Iterator[Finding]:
+        """Report what is wrong with this host's database, and on a master also with those of the others."""
         name, now, record = router.plan.name, self._loop.now(), host.record
         refusal, has_master = self._find_refusal(name), _hears_master(router, now)
-        lineage = None if host.witness is None else host.witness.lineage
-        own = primary_advice.Party("this host", lineage, "run `lvs-agent takeover` here")
-        if lineage is not None and lineage.hides_sources and not (host.witness and host.witness.is_equal):
+        witness = host.witness or succession.Witness(claims=False)
+        own = primary_advice.Party("this host", witness.lineage, "run `lvs-agent takeover` here")
+        if witness.lineage is not None and witness.lineage.hides_sources and not witness.is_equal:
             yield primary_advice.report_untold(name, own)
         if refusal is not None and not has_master:
             yield primary_advice.report_vacancy(name, own, refusal, record)
@@ -243,29 +238,32 @@ class PrimaryRole:
             yield primary_advice.report_rival(name, own, master)
         elif has_master and host.has_lagged:
             yield primary_advice.report_lag(name, own, record)
-        for peer, report in self._read_view(router).reports.items() if self._is_master(router) else ():
+        reports = self._read_view(router).reports if self._is_master(router) else {}
+        for peer, report in reports.items():
             if report.has_lagged and report.witness is not None:
                 yield primary_advice.report_lag(name, primary_advice.Party(peer, report.witness.lineage), record)
         if record.missing and record.primary == HERE:
             yield primary_advice.report_loss(name, own.name, record)
 
     def _review(self, now: float) -> None:
-        """Standings and reasons also depend on the time and on the state."""
+        """Judge all instances again, because time has passed, and record the election of each master."""
         self._is_reviewing = False
         self.on_records(self._records)
-        self._trusted = {
-            name for name in self._trusted & self._routers.keys() if Reason.TAKEOVER in self._arbiter.list_reasons(name)
-        }
+        self._trusted = {name for name in self._trusted & self._routers.keys() if self._has_takeover(name)}
         for name, router in list(self._routers.items()):
             if self._precedences or self._list_keys(router):
                 self._apply(router)
             if self._list_keys(router) and router.machine.state is State.MASTER and not self._find_refusal(name):
-                view, is_chosen = self._read_view(router), Reason.TAKEOVER in self._arbiter.list_reasons(name)
+                view, is_chosen = self._read_view(router), self._has_takeover(name)
                 self._keep(name, primary_host.confirm(self._hosts[name], view, now, is_chosen=is_chosen))
                 self._trusted.discard(name)
                 self._apply(router)
 
+    def _has_takeover(self, name: str) -> bool:
+        return Reason.TAKEOVER in self._arbiter.list_reasons(name)
+
     def _find_host(self, router: VirtualRouter) -> Host:
+        """Return an instance's state, or else that of one with the same checks, or else begin with a stored report."""
         name = router.plan.name
         if host := self._hosts.get(name) or self._by_checks.get(frozenset(self._list_keys(router))):
             return host
@@ -275,11 +273,13 @@ class PrimaryRole:
         return primary_host.begin(stored, self._loop.now(), was_master=self._is_master(router), is_first=is_first)
 
     def _keep(self, name: str, host: Host) -> None:
+        """Store an instance's state, log what has changed, and send its report to the disk and the linked hosts."""
         before, self._hosts[name] = self._hosts.get(name, Host()), host
         self._by_checks[frozenset(self._list_keys(self._routers[name]))] = host
         if host.standing is not before.standing and host.standing is not None:
             log.info("(%s) the database on this host %s", name, host.standing.value)
-        if host.record.missing and host.record.primary == HERE and before.record.term not in (0, host.record.term):
+        is_new_term = before.record.term not in (0, host.record.term)
+        if is_new_term and host.record.primary == HERE and host.record.missing:
             log.warning("%s", primary_advice.report_loss(name, "this host", host.record).cause)
         if self._published.get(name) != host.report:
             kept = {key: report for key, report in self._published.items() if key in self._routers}
@@ -292,8 +292,8 @@ class PrimaryRole:
         return None if standing is None or standing.may_serve or name in self._trusted else standing
 
     def _read_view(self, router: VirtualRouter) -> View:
-        name, now, heard = router.plan.name, self._loop.now(), router.last_advert
-        roles = [self._tracking.roles[key] for key in self._list_keys(router)]
+        """Return the input of primary_host.py. Several checks of one database count as one, with the worst role."""
+        name, now, heard, roles = router.plan.name, self._loop.now(), router.last_advert, self._list_roles(router)
         failed = [each for each in roles if each.role is not Role.CLAIMS]
         role = max(roles, key=lambda each: each.role)._replace(
             is_equal=any(each.is_equal for each in roles),
@@ -303,13 +303,14 @@ class PrimaryRole:
         )
         is_master = self._is_master(router)
         has_working_master = heard is not None and heard.advert.priority > READ_ONLY_PRIORITY and not is_master
+        lacking = {peer for peer, told in self._told.items() if name not in told.reports}
         return View(
             role,
             is_master,
-            router.heard_at if has_working_master and _hears_master(router, now) else -math.inf,
-            {peer: told.reports[name] for peer, told in self._list_heard().items() if name in told.reports},
-            bool(self.list_peers()),
-            [peer for peer in self.list_peers() if peer not in self._told or name in self._told[peer][0].reports],
+            master_heard_at=router.heard_at if has_working_master and _hears_master(router, now) else -math.inf,
+            reports={peer: told.reports[name] for peer, told in self._list_heard().items() if peer not in lacking},
+            is_linked=bool(self.list_peers()),
+            peers=[peer for peer in self.list_peers() if peer not in lacking],
         )
 
     def _is_master(self, router: VirtualRouter) -> bool:
@@ -318,16 +319,18 @@ class PrimaryRole:
         return state is State.MASTER or is_resuming
 
     def _list_doubted(self, router: VirtualRouter) -> list[tuple[str, str]]:
-        """Only the present holder is trusted. Any other host may have become a standby since it was last asked."""
-        roles = self._tracking.roles
+        """Return the failed checks that leave the role in doubt, so that the master keeps its VIPs for now.
+
+        Any other host may have become a replica since it was last asked.
+        """
         if not self._is_master(router) or HERE in self._hosts.get(router.plan.name, Host()).record.stale:
             return []
-        return [
-            key
-            for key in self._list_keys(router)
-            if self._tracking.verdicts.get(key) == 0
-            and keeps_clients(roles[key].role, self._loop.now() - roles[key].passed_at, roles[key].timeout)
-        ]
+        now, verdicts = self._loop.now(), self._tracking.verdicts
+        failed = {key: self._tracking.roles[key] for key in self._list_keys(router) if verdicts.get(key) == 0}
+        return [key for key, each in failed.items() if keeps_clients(each.role, now - each.passed_at, each.timeout)]
+
+    def _list_roles(self, router: VirtualRouter) -> list[TrackedRole]:
+        return [self._tracking.roles[key] for key in self._list_keys(router)]
 
     def _list_keys(self, router: VirtualRouter) -> list[tuple[str, str]]:
         """Return the tracked objects that have told a role."""
@@ -336,6 +339,7 @@ class PrimaryRole:
 
 
 def _hears_master(router: VirtualRouter, now: float) -> bool:
+    """Return whether another master has advertised within three of its intervals, and has not resigned."""
     heard = router.last_advert
     if heard is None or not heard.advert.priority:
         return False

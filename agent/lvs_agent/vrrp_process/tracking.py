@@ -20,7 +20,7 @@ from ..control import events, keepalived_log
 from ..link import state as link
 from ..memory import match_predecessors
 from ..notify.scripts import NOT_STARTED, TIMED_OUT, Job
-from ..server_role import Role, TrackedRole
+from ..primary_evidence import Role, TrackedRole
 from ..vrrp import track
 from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
 from .watching import Files, Processes

@@ -12,8 +12,7 @@ from typing import NamedTuple
 
 from lvs_agent.checks.outcome import NO_ROW, Outcome
 from lvs_agent.failure_kind import FailureKind
-from lvs_agent.position import BYTES, TRANSACTIONS, make_position
-from lvs_agent.succession import Lineage
+from lvs_agent.primary_evidence import BYTES, TRANSACTIONS, Lineage, make_position
 
 REFUSED = Outcome(False, "connection refused", kind=FailureKind.REFUSED)
 RESYNC_TIME = 5.0

@@ -11,7 +11,7 @@ import math
 
 from lvs_agent import succession
 from lvs_agent.pool import primary
-from lvs_agent.server_role import Role, TrackedRole, classify_failure
+from lvs_agent.primary_evidence import Role, TrackedRole, classify_failure
 from lvs_agent.vrrp import primary_host
 from lvs_agent.vrrp.reasons import RULES
 

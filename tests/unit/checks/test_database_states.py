@@ -12,8 +12,7 @@ from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import mysql, pgsql, redis
 from lvs_agent.checks.protocols.saslprep import prepare_password
 from lvs_agent.failure_kind import FailureKind
-from lvs_agent.position import BYTES, TRANSACTIONS, Position
-from lvs_agent.succession import Lineage
+from lvs_agent.primary_evidence import BYTES, TRANSACTIONS, Lineage, Position
 
 END = Endpoint("192.0.2.1", 3306)
 BAD, NOT_ASKED, STANDBY = FailureKind.BAD_RESPONSE, FailureKind.NOT_ASKED, FailureKind.REPLICA

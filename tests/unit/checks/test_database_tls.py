@@ -20,7 +20,7 @@ from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
-from lvs_agent.server_role import Role, classify_failure
+from lvs_agent.primary_evidence import Role, classify_failure
 
 pytestmark = pytest.mark.needs("openssl")
 

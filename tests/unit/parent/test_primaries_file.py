@@ -10,7 +10,7 @@ from pathlib import Path
 
 from lvs_agent.ipc import messages
 from lvs_agent.parent.primaries_file_io import PrimariesFile
-from lvs_agent.position import BYTES, make_position
+from lvs_agent.primary_evidence import BYTES, make_position
 
 VECTOR = Path(__file__).parents[2] / "vectors/state/primaries-1.5.json"
 

@@ -12,8 +12,7 @@ import re
 from collections.abc import Generator
 from typing import NamedTuple, Optional
 
-from ...position import TRANSACTIONS, Position, make_position
-from ...succession import Lineage
+from ...primary_evidence import TRANSACTIONS, Lineage, Position, make_position
 
 Rows = Optional[list[dict[str, str]]]
 """The result of a query, with the names of its columns in lower case; None after an error."""

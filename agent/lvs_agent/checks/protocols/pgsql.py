@@ -21,8 +21,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ...failure_kind import FailureKind
-from ...position import BYTES, Position
-from ...succession import Lineage
+from ...primary_evidence import BYTES, Lineage, Position
 from ...system import md5
 from ...text import octets
 from ..outcome import NO_ROW, Conversation, Outcome, Step

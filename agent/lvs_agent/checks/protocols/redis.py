@@ -9,8 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ...failure_kind import FailureKind
-from ...position import BYTES, Position
-from ...succession import Lineage
+from ...primary_evidence import BYTES, Lineage, Position
 from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import TlsCheck
