@@ -96,6 +96,11 @@ class Departure(NamedTuple):
     errors_since: float | None = None
     """Both count only while a successor does better, and never for slowness."""
 
+    @property
+    def has_begun(self) -> bool:
+        """Whether a successor has been seen, so that the VIP is kept for its connections."""
+        return self.began_at is not None
+
 
 def follow(departure: Departure, situation: Situation, now: float) -> Departure:
     """Return the departure with the times at which the parts of this situation began."""
@@ -106,7 +111,7 @@ def follow(departure: Departure, situation: Situation, now: float) -> Departure:
     has_successor = situation.successor is not Successor.UNKNOWN
     can_gain = has_successor and not situation.is_shared_failure
     return departure._replace(
-        began_at=since(departure.began_at, holds=has_successor or departure.began_at is not None),
+        began_at=since(departure.began_at, holds=has_successor or departure.has_begun),
         expected_since=since(departure.expected_since, holds=has_successor),
         failing_since=since(departure.failing_since, holds=situation.is_failing and not situation.is_slow and can_gain),
         errors_since=since(departure.errors_since, holds=bool(situation.error_interval) and can_gain),
@@ -129,7 +134,7 @@ def decide(departure: Departure, situation: Situation, traffic: Traffic, now: fl
     if traffic.is_back or not traffic.connections:
         return Action.END
     # After a short fault on all hosts the VIP returns, and its connections go on as if nothing had happened.
-    if departure.began_at is None:
+    if not departure.has_begun:
         return Action.WAIT if now < departure.deadline else Action.END
     reasons = (
         (situation.is_asked, Reset.ASKED),
@@ -150,9 +155,8 @@ def _is_hung(departure: Departure, situation: Situation, traffic: Traffic, now: 
     """
     if not situation.is_failing or situation.is_shared_failure or traffic.idleness < HUNG_TIMEOUT:
         return False
-    return traffic.has_unread or (
-        departure.failing_since is not None and now >= departure.failing_since + ERROR_TIMEOUT
-    )
+    has_failure_lasted = departure.failing_since is not None and now >= departure.failing_since + ERROR_TIMEOUT
+    return traffic.has_unread or has_failure_lasted
 
 
 def find_end_of_errors(departure: Departure, situation: Situation) -> float:
@@ -170,11 +174,12 @@ def must_leave(
     A client that has asked and got a response since the errors began has probably got one of them.
     A download that began before the failure may take the whole time.
     """
-    since, have_errors_lasted = departure.errors_since, now >= find_end_of_errors(departure, situation)
-    if since is not None and have_errors_lasted and min(last_request, last_response) > since:
-        return True
-    since = departure.failing_since
-    return since is not None and now >= since + FAILING_TIMEOUT and last_request > since + 1
+    errors_since, failing_since = departure.errors_since, departure.failing_since
+    has_met_errors = errors_since is not None and min(last_request, last_response) > errors_since
+    have_errors_lasted = now >= find_end_of_errors(departure, situation)
+    still_sends = failing_since is not None and last_request > failing_since + 1
+    has_failure_lasted = failing_since is not None and now >= failing_since + FAILING_TIMEOUT
+    return (has_met_errors and have_errors_lasted) or (still_sends and has_failure_lasted)
 
 
 def is_unanswered(
@@ -187,7 +192,8 @@ def is_unanswered(
     if departure.began_at is None or not situation.is_failing or situation.is_shared_failure:
         return False
     is_mute = min(traffic.response_age, now - departure.began_at) >= FAILING_TIMEOUT
-    return is_mute and now - FAILING_TIMEOUT < last_request <= now - ERROR_TIMEOUT
+    awaits_response = now - FAILING_TIMEOUT < last_request <= now - ERROR_TIMEOUT
+    return is_mute and awaits_response
 
 
 def needs_probe(departure: Departure, traffic: Traffic, now: float) -> bool:

@@ -15,22 +15,10 @@ from dataclasses import dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
-from ..finishing.departure import (
-    Action,
-    Departure,
-    Reset,
-    Situation,
-    Traffic,
-    decide,
-    find_end_of_errors,
-    follow,
-    hear,
-    is_unanswered,
-    must_leave,
-    needs_probe,
-)
+from ..finishing import departure
+from ..finishing.commands import FloatingIp
+from ..finishing.departure import Action, Departure, Reset, Situation, Traffic
 from ..finishing.messages import Flow, Listing
-from ..finishing.retention import FloatingIp
 from ..text import format_count
 
 if TYPE_CHECKING:
@@ -40,7 +28,7 @@ if TYPE_CHECKING:
     from ..loop import Loop
     from ..memory import Memory
     from ..worker_io import Worker
-    from .moves_io import MovesKernel, Survey
+    from .moves_io import MovesKernel, Row, Survey
 
 log = logging.getLogger("peers")
 
@@ -53,7 +41,7 @@ RETURN_DELAY = 2.0
 """Seconds for which the others go on passing packets when the VIP is back, because some are still on their way."""
 RESET_ROUNDS = (0.2, 0.8, 1.5, 3.0)
 """Seconds after a reset at which the clients are tickled. It works once the new master passes nothing on."""
-_PROBED = 50
+_MAX_PROBED = 50
 _LISTED_PER_SECOND = 2000
 """A list that has only become shorter is sent less often the longer it is, because nft must load all of it."""
 
@@ -74,6 +62,10 @@ class _FormerVip:
     aborted: set[Connection] = field(default_factory=set)
     """A kernel without SOCK_DESTROY goes on listing them."""
 
+    def may_finish(self, now: float) -> bool:
+        """Return whether a linked host has taken the VIP, or is still expected to."""
+        return self.departure.has_begun or now < self.departure.left_at + SUCCESSOR_TIMEOUT
+
 
 class _Retention(NamedTuple):
     vip: _FormerVip
@@ -84,13 +76,14 @@ class _Retention(NamedTuple):
 def _parse_record(value: Any) -> _FormerVip:
     address, instance, interface, timeout, left_at, deadline, began_at = value
     floating = FloatingIp(bytes.fromhex(address), str(instance), str(interface), str(interface), float(timeout))
-    departure = Departure(float(left_at), float(deadline), began_at and float(began_at))
-    return _FormerVip(floating, departure, is_inherited=began_at is not None)
+    times = Departure(float(left_at), float(deadline), began_at and float(began_at))
+    return _FormerVip(floating, times, is_inherited=began_at is not None)
 
 
 class Finisher:
-    """The owner sets `networks`, `on_change`, and `find_situation`, which gives None for a VIP that has left the file.
+    """Surveys the connections of the VIPs that have left this host, and carries out what departure.py decides.
 
+    The owner sets `networks`, `on_change`, and `find_situation`, which gives None for a VIP that has left the file.
     A hundred VIPs may leave together, so each survey ends with one run of `ip`, one save and one `on_change` for all.
     """
 
@@ -118,7 +111,7 @@ class Finisher:
     @property
     def is_busy(self) -> bool:
         """Whether it has connections to finish, or is still resetting some."""
-        return any(vip.departure.began_at is not None for vip in self._vips.values()) or self.is_resetting
+        return any(vip.departure.has_begun for vip in self._vips.values()) or self.is_resetting
 
     @property
     def has_listings(self) -> bool:
@@ -131,7 +124,7 @@ class Finisher:
         return self._loop.now() <= self._resets_end_at
 
     def depart(self, vips: Sequence[FloatingIp]) -> None:
-        """These VIPs have just left this host, and others may have come back."""
+        """Begin to follow these VIPs, which have just left this host, and survey all: others may have come back."""
         now = self._loop.now()
         for floating in vips:
             self._vips[floating.address] = _FormerVip(floating, Departure(now, now + floating.timeout))
@@ -143,13 +136,8 @@ class Finisher:
 
     def list_unlisted(self) -> list[FloatingIp]:
         """Return the VIPs that have just left, and may have connections of which the others do not know."""
-        now = self._loop.now()
-        return [
-            vip.floating
-            for vip in self._vips.values()
-            if vip.listed_at < vip.departure.left_at + SETTLE_TIME
-            and (vip.departure.began_at is not None or now < vip.departure.left_at + SUCCESSOR_TIMEOUT)
-        ]
+        unlisted = (vip for vip in self._vips.values() if vip.listed_at < vip.departure.left_at + SETTLE_TIME)
+        return [vip.floating for vip in unlisted if vip.may_finish(self._loop.now())]
 
     def report(self) -> dict[str, Finishing]:
         """Return the status. A VIP without a linked successor is left out, because nobody need wait for it."""
@@ -160,7 +148,7 @@ class Finisher:
                 "seconds_left": round(max(0.0, vip.departure.deadline - now), 3),
             }
             for address, vip in self._vips.items()
-            if vip.departure.began_at is not None or now < vip.departure.left_at + SUCCESSOR_TIMEOUT
+            if vip.may_finish(now)
         }
 
     def release_leftovers(self, addresses: Collection[bytes]) -> None:
@@ -186,6 +174,7 @@ class Finisher:
             self._worker.run(work, functools.partial(self._on_surveyed, surveyed, now))
 
     def _on_surveyed(self, surveyed: dict[bytes, _FormerVip], asked_at: float, survey: Survey | str) -> None:
+        """Advance each VIP by the survey, or end it if the survey has failed. Then plan the next survey."""
         self._is_surveying = False
         if self._is_paused:
             return
@@ -210,31 +199,25 @@ class Finisher:
             self._loop.wake(self, self._loop.now() + interval, self.survey)
 
     def _advance(self, vip: _FormerVip, survey: Survey, asked_at: float) -> None:
+        """Decide the next step for one VIP, and take it. asked_at: when the survey began."""
         address, now = vip.floating.address, self._loop.now()
-        rows = [row for row in survey.connections[address] if row[0] not in vip.aborted]
+        rows = [(one, activity) for one, activity in survey.connections[address] if one not in vip.aborted]
         # This host's own programs now send to the new master, which cannot pass their packets back to their source.
-        own_clients = [row[0] for row in rows if row[0].peer == address or row[0].peer in survey.addresses]
-        rows = [row for row in rows if row[0].peer != address and row[0].peer not in survey.addresses]
-        connections = [connection for connection, _activity in rows]
-        traffic = Traffic(
-            sum(activity.is_open for _connection, activity in rows),
-            min((activity.silence for _connection, activity in rows), default=math.inf),
-            min((activity.idleness for _connection, activity in rows), default=math.inf),
-            is_back=address in survey.addresses,
-            has_unread=any(activity.is_unread for _connection, activity in rows),
-            response_age=min((activity.response_age for _connection, activity in rows), default=math.inf),
-        )
+        own_addresses = {address, *survey.addresses}
+        own_clients = [one for one, _activity in rows if one.peer in own_addresses]
+        rows = [(one, activity) for one, activity in rows if one.peer not in own_addresses]
+        connections, traffic = [one for one, _activity in rows], _sum_up(rows, is_back=address in survey.addresses)
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:
-            if vip.departure.began_at is None or traffic.is_back:
-                self._end(address)
-            else:
+            if vip.departure.has_begun and not traffic.is_back:
                 self._reset(vip, connections, Reset.REMOVED)
+            else:
+                self._end(address)
             return
-        vip.departure = hear(follow(vip.departure, situation, now), traffic, now)
-        if own_clients and vip.departure.began_at is not None and not (traffic.is_back or vip.is_retained):
+        vip.departure = departure.hear(departure.follow(vip.departure, situation, now), traffic, now)
+        if own_clients and vip.departure.has_begun and not (traffic.is_back or vip.is_retained):
             self._abort(own_clients)
-        step = decide(vip.departure, situation, traffic, now)
+        step = departure.decide(vip.departure, situation, traffic, now)
         if isinstance(step, Reset):
             self._reset(vip, connections, step)
         elif step is Action.END:
@@ -242,28 +225,33 @@ class Finisher:
                 log.info("(%s) has finished the connections of %s", vip.floating.instance, ip_address(address))
             self._end(address, delay=RETURN_DELAY if traffic.is_back else 0.0)
         elif step is Action.FINISH:
-            if now < (end_of_errors := find_end_of_errors(vip.departure, situation)) < math.inf:
-                self._loop.wake((self, "errors"), end_of_errors, self.survey)
-            leaving = [
-                connection
-                for connection, activity in rows
-                if must_leave(
-                    vip.departure, situation, asked_at - activity.request_age, asked_at - activity.response_age, now
-                )
-                or is_unanswered(vip.departure, situation, traffic, asked_at - activity.request_age, now)
-            ]
-            if leaving:
-                self._record_reset(vip, len(leaving), Reset.FAILING)
-                self._abort(leaving)
-                vip.aborted.update(leaving)
-                connections = [connection for connection in connections if connection not in vip.aborted]
+            connections = self._reset_failing(vip, rows, situation, traffic, asked_at, now)
             vip.next_hop = _choose_next_hop(vip.floating, survey) or vip.next_hop
             self._finish(vip, connections, asked_at)
-            if connections and needs_probe(vip.departure, traffic, now):
-                probed = connections[:: math.ceil(len(connections) / _PROBED)]
+            if connections and departure.needs_probe(vip.departure, traffic, now):
+                probed = connections[:: math.ceil(len(connections) / _MAX_PROBED)]
                 self._worker.run(functools.partial(self._kernel.tickle, probed), _ignore)
 
+    def _reset_failing(
+        self, vip: _FormerVip, rows: Sequence[Row], situation: Situation, traffic: Traffic, asked_at: float, now: float
+    ) -> list[Connection]:
+        """Reset the single connections that a failing application serves badly, and return the others."""
+        if now < (end_of_errors := departure.find_end_of_errors(vip.departure, situation)) < math.inf:
+            self._loop.wake((self, "errors"), end_of_errors, self.survey)
+        leaving = []
+        for connection, activity in rows:
+            last_request, last_response = asked_at - activity.request_age, asked_at - activity.response_age
+            is_unanswered = departure.is_unanswered(vip.departure, situation, traffic, last_request, now)
+            if is_unanswered or departure.must_leave(vip.departure, situation, last_request, last_response, now):
+                leaving.append(connection)
+        if leaving:
+            self._record_reset(vip, len(leaving), Reset.FAILING)
+            self._abort(leaving)
+            vip.aborted.update(leaving)
+        return [connection for connection, _activity in rows if connection not in vip.aborted]
+
     def _finish(self, vip: _FormerVip, connections: Sequence[Connection], asked_at: float) -> None:
+        """List these connections for the other hosts. The first time, the kernel has to keep the VIP before that."""
         address, seconds = vip.floating.address, math.ceil(vip.departure.deadline - self._loop.now())
         flows = tuple(Flow(connection.peer, connection.peer_port, connection.port) for connection in connections)
         listing = Listing(address, vip.next_hop, max(1, seconds), flows)
@@ -294,15 +282,18 @@ class Finisher:
         self._conclude()
 
     def _publish(self, vip: _FormerVip, listing: Listing, asked_at: float) -> None:
+        """Replace the listing of a VIP. A new connection is sent at once, and the end of old ones when that is due."""
         before, now = self.listings.get(listing.address), self._loop.now()
         vip.listed_at = asked_at
-        if before is not None and vip.published_at > -math.inf and set(before.flows).issuperset(listing.flows):
-            is_due = now >= vip.published_at + len(listing.flows) / _LISTED_PER_SECOND
-            if len(before.flows) == len(listing.flows) or not is_due:
-                self.listings[listing.address] = before._replace(seconds=listing.seconds)
-                return
-        self.listings[listing.address], vip.published_at = listing, now
-        self.version += 1
+        is_first = before is None or vip.published_at == -math.inf
+        sent = () if before is None else before.flows
+        has_new = not set(sent).issuperset(listing.flows)
+        is_due = len(listing.flows) != len(sent) and now >= vip.published_at + len(listing.flows) / _LISTED_PER_SECOND
+        if is_first or has_new or is_due:
+            self.listings[listing.address], vip.published_at = listing, now
+            self.version += 1
+        else:
+            self.listings[listing.address] = self.listings[listing.address]._replace(seconds=listing.seconds)
 
     def _reset(self, vip: _FormerVip, connections: Sequence[Connection], reason: Reset) -> None:
         if vip.count:
@@ -317,7 +308,7 @@ class Finisher:
         self.last_resets[address] = {"connections": earlier + count, "reason": reason.value}
 
     def _abort(self, connections: Sequence[Connection]) -> None:
-        """The kernel resets the clients if it can abort a socket whose VIP is still kept. Otherwise tickles do."""
+        """Reset these clients: the kernel does if it can abort a socket whose VIP is still kept, or else tickles do."""
         self._worker.run(functools.partial(self._kernel.destroy, connections), _ignore)
         tickle, now = functools.partial(self._kernel.tickle, connections), self._loop.now()
         for delay in RESET_ROUNDS:
@@ -325,9 +316,9 @@ class Finisher:
         self._resets_end_at = now + RESET_ROUNDS[-1]
 
     def _end(self, address: bytes, delay: float = 0.0) -> None:
-        """delay: seconds after which the others stop passing its packets on."""
+        """Stop following a VIP. delay: seconds after which the others stop passing its packets on."""
         vip = self._vips.pop(address)
-        if vip.departure.began_at is not None or address in self.listings:
+        if vip.departure.has_begun or address in self.listings:
             self._to_release.append(address)
         self._memory.forget(address.hex())
         if delay:
@@ -344,13 +335,14 @@ class Finisher:
         self._loop.wake((self, "returned"), self._loop.now() + SETTLE_TIME, lambda _now: self.on_change())
 
     def _conclude(self) -> None:
+        """Release the VIPs that have ended, save the others, and tell the owner."""
         released, self._to_release = self._to_release, []
         self._release(released)
         self._save()
         self.on_change()
 
     def _release(self, addresses: Collection[bytes]) -> None:
-        kept = [address for address, vip in self._vips.items() if vip.departure.began_at is not None]
+        kept = [address for address, vip in self._vips.items() if vip.departure.has_begun]
         if addresses:
             self._worker.run(functools.partial(self._kernel.release, addresses, kept), _ignore)
 
@@ -360,11 +352,23 @@ class Finisher:
 
     def _save(self) -> None:
         for address, vip in self._vips.items():
-            floating, departure = vip.floating, vip.departure
-            times = (departure.left_at, departure.deadline, departure.began_at)
+            floating, times = vip.floating, (vip.departure.left_at, vip.departure.deadline, vip.departure.began_at)
             record = (address.hex(), floating.instance, floating.interface, floating.timeout, *times)
             self._memory.keep(address.hex(), record)
         self._memory.save()
+
+
+def _sum_up(rows: Sequence[Row], *, is_back: bool) -> Traffic:
+    """Return the traffic of a VIP with these connections."""
+    activities = [activity for _connection, activity in rows]
+    return Traffic(
+        connections=sum(one.is_open for one in activities),
+        silence=min((one.silence for one in activities), default=math.inf),
+        idleness=min((one.idleness for one in activities), default=math.inf),
+        is_back=is_back,
+        has_unread=any(one.is_unread for one in activities),
+        response_age=min((one.response_age for one in activities), default=math.inf),
+    )
 
 
 def _choose_next_hop(floating: FloatingIp, survey: Survey) -> bytes:

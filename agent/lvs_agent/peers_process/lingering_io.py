@@ -54,17 +54,18 @@ def start(handover_path: str, networks: frozenset[str]) -> None:
 
 
 def _linger(handover_path: str, networks: frozenset[str]) -> str:
+    """Run a Finisher alone. After SIGTERM it resets the connections that remain."""
     rename("lvs-finishing")
     loop, terminations = Loop(), []
     loop.on_signal(signal.SIGTERM, lambda: terminations.append(signal.SIGTERM))
     worker = Worker(loop)
     finisher = Finisher(loop, MovesKernel(), worker, open_memories(handover_path)[0])
 
-    def is_succeeded() -> bool:
+    def has_successor() -> bool:
         return memory_io.find_writer(handover_path, _DEPARTURES) not in (0, os.getpid())
 
     def find_situation(_floating: object) -> Situation:
-        if is_succeeded():  # the next step would undo the successor's work, or overwrite its records
+        if has_successor():  # the next step would undo the successor's work, or overwrite its records
             os._exit(0)
         return Situation(Successor.ABLE)
 
@@ -72,7 +73,7 @@ def _linger(handover_path: str, networks: frozenset[str]) -> str:
     finisher.survey()
     while finisher.is_busy and not terminations:
         loop.turn(_OWNER_INTERVAL)
-        if is_succeeded():
+        if has_successor():
             return ""
     finisher.abandon()
     worker.close()

@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from ipaddress import ip_address
-from typing import TYPE_CHECKING, Callable
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ..finishing import messages as finishing
 from ..finishing.departure import Situation, Successor
@@ -26,10 +26,9 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..finishing.retention import FloatingIp
+    from ..finishing.commands import FloatingIp
     from ..loop import Loop
     from ..peers.stream_io import Stream
-    from ..vrrp.fitness import Symptom
     from .handover import Cluster
     from .streams import Streams
 
@@ -41,8 +40,16 @@ HOST_TIMEOUT = 5.0
 """Seconds without a sign of life after which a host is no longer expected to finish its connections."""
 
 
+class _Sent(NamedTuple):
+    """What a linked host has got on a connection. version: that of the listings."""
+
+    stream: Stream
+    version: int | None
+    claims: finishing.Claims
+
+
 class Moves:
-    """Takes its messages from `streams`, and passes all others on."""
+    """Connects a Finisher and a Passer to the link. It takes its messages from `streams`, and passes all others on."""
 
     def __init__(
         self,
@@ -55,11 +62,11 @@ class Moves:
         self._loop, self._cluster, self._streams, self._handover_path = loop, cluster, streams, handover_path
         self._find_reports = find_reports
         self._pass_on, streams.on_message = streams.on_message, self._on_message
-        self._workers, kernel = (Worker(loop), Worker(loop)), MovesKernel()
+        self._finishers_worker, self._passers_worker, kernel = Worker(loop), Worker(loop), MovesKernel()
         departures, tables = lingering_io.open_memories(handover_path)
-        self._finisher = Finisher(loop, kernel, self._workers[0], departures)
+        self._finisher = Finisher(loop, kernel, self._finishers_worker, departures)
         self._finisher.find_situation, self._finisher.on_change = self._find_situation, self._update
-        self._passer = Passer(loop, kernel, self._workers[1], tables)
+        self._passer = Passer(loop, kernel, self._passers_worker, tables)
         self._floating: Mapping[bytes, FloatingIp] = {}
         self._states: Mapping[str, str] = {}
         self._standings: Mapping[str, messages.Standing] = {}
@@ -71,8 +78,7 @@ class Moves:
         """The VIPs whose clients an operator wants to move now."""
         self._claims: dict[str, tuple[finishing.Claims, float]] = {}
         self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
-        self._sent: dict[str, tuple[Stream, int | None, finishing.Claims]] = {}
-        """By linked host: the connection, the version of the listings, and the claims that it has got."""
+        self._sent: dict[str, _Sent] = {}
         self._refused_at: dict[str, float] = {}
         self._interval = CLAIM_INTERVAL
         self._started_at, self._audited_at = loop.now(), -math.inf
@@ -131,10 +137,11 @@ class Moves:
         }
 
     def hand_over(self, send: messages.Send) -> None:
-        """The agent stops: keep the link until the VIPs have left, and the others know their connections."""
+        """Keep the link of an agent that stops until the VIPs have left, and the others know their connections."""
 
         def is_done() -> bool:
-            return not (self._list_claimed() or self._finisher.is_resetting) and self._is_sent()
+            has_backlog = any(sent.stream.backlog for sent in self._sent.values())
+            return not (self._list_claimed() or self._finisher.is_resetting or has_backlog)
 
         has_partner = not self._claims.keys().isdisjoint(self._cluster.find_answering(self._loop.now()))
         if has_partner and not is_done():
@@ -148,12 +155,13 @@ class Moves:
         if is_stop:
             self._passer.clear()
         self._finisher.pause()
-        for worker in self._workers:
-            worker.close()
+        self._finishers_worker.close()
+        self._passers_worker.close()
         if self._finisher.is_busy:
             lingering_io.start(self._handover_path, self._finisher.networks)
 
     def _find_situation(self, floating: FloatingIp) -> Situation | None:
+        """Return what departure.py needs to know of this host and the successor; None if the VIP has left the file."""
         current = self._floating.get(floating.address)
         if current is None:
             return None
@@ -163,11 +171,14 @@ class Moves:
             successor = Successor.ABLE if any(claims.can_pass for claims in rivals.values()) else Successor.UNABLE
         abilities = [report.ability for peer, report in self._find_reports().items() if peer in rivals]
         standing = self._standings.get(current.instance, messages.Standing(frozenset(), 0))
-        symptoms = _list_symptoms(standing)
+        # An operator who has asked for the move may now stop the application gently, and so fail its check.
+        is_planned = not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING))
+        has_failing_reason = any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)
+        symptoms = [symptom for symptom in standing.symptoms if symptom.is_of_page or not is_planned]
         return Situation(
             successor,
             is_fault=self._has_lost_role(current),
-            is_failing=_has_failed_by_itself(standing),
+            is_failing=not is_planned and (bool(standing.penalty) or has_failing_reason),
             is_slow=bool(symptoms) and all(symptom.is_slow for symptom in symptoms),
             error_interval=min((one.error_interval for one in symptoms if one.error_interval), default=0.0),
             is_shared_failure=bool(self._failing) and any(one and self._failing <= one.failing for one in abilities),
@@ -179,21 +190,20 @@ class Moves:
         return standing is not None and standing.has_lost_role
 
     def _find_claims(self) -> dict[str, finishing.Claims]:
+        """Return the claims that have not expired, by linked host."""
         oldest = self._loop.now() - min(CLAIM_LIFETIME, CLAIM_ADVERTS * self._interval)
         return {peer: claims for peer, (claims, heard_at) in self._claims.items() if heard_at > oldest}
 
     def _list_claimed(self) -> frozenset[bytes]:
-        """A host that has lost its role finishes nothing, so its clients need not wait for their resets."""
+        """Return the VIPs that this host holds or has yet to list. After losing its role it finishes nothing."""
         unlisted = (vip for vip in self._finisher.list_unlisted() if not self._has_lost_role(vip))
         return frozenset((*self._held, *(vip.address for vip in unlisted)))
 
-    def _is_sent(self) -> bool:
-        return not any(stream.backlog for stream, _version, _claims in self._sent.values())
-
     def _is_alive(self, peer: str) -> bool:
-        """A host whose agent has stopped still finishes its connections, and its kernel refuses the link.
+        """Return whether a host has sent a message, or has refused the link, within HOST_TIMEOUT.
 
-        When that agent starts again, the refusals end some time before its first message comes.
+        A host whose agent has stopped refuses it, and still finishes its connections. When that agent starts again, the
+        refusals end some time before its first message comes.
         """
         known = self._cluster.peers.get(peer)
         if known is None:
@@ -216,20 +226,18 @@ class Moves:
         self._passer.withhold_resets(claimed.intersection(self._floating))
         if not self._floating and not self._sent:
             return
-        own, version, before = (
-            finishing.Claims(self._list_claimed(), not self._passer.obstacle),
-            self._finisher.version if self._finisher.has_listings else None,
-            self._sent,
-        )
-        self._sent = {}
+        own = finishing.Claims(self._list_claimed(), can_pass=not self._passer.obstacle)
+        version = self._finisher.version if self._finisher.has_listings else None
+        before, self._sent = self._sent, {}
         for peer in self._cluster.peers:
             stream = self._streams.find_stream(peer)
             if stream is None or not stream.proved:
                 continue
-            self._sent[peer] = (stream, version, own)
-            if version is not None and before.get(peer, ())[:2] != (stream, version):
+            last, self._sent[peer] = before.get(peer), _Sent(stream, version, own)
+            has_listings = last is not None and last.stream is stream and last.version == version
+            if version is not None and not has_listings:
                 stream.send(*map(wire.encode, finishing.split(self._finisher.listings.values())))
-            if before.get(peer) != self._sent[peer] or (repeats and own.addresses):
+            if last != self._sent[peer] or (repeats and own.addresses):
                 stream.send(wire.encode(own))
 
     def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
@@ -249,18 +257,3 @@ class Moves:
                 self._parts[peer] = (stream, parts)
         else:
             self._pass_on(peer, stream, message)
-
-
-def _is_planned(standing: messages.Standing) -> bool:
-    """Return whether an operator has asked for the move, who may now stop the application gently and fail its check."""
-    return not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING))
-
-
-def _has_failed_by_itself(standing: messages.Standing) -> bool:
-    has_failing_reason = any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)
-    return not _is_planned(standing) and (bool(standing.penalty) or has_failing_reason)
-
-
-def _list_symptoms(standing: messages.Standing) -> list[Symptom]:
-    """Return the symptoms that count against the connections of a former master."""
-    return [symptom for symptom in standing.symptoms if symptom.is_of_page or not _is_planned(standing)]

@@ -14,11 +14,11 @@ import logging
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Callable
 
-from ..finishing import rules
+from ..finishing import commands
 
 if TYPE_CHECKING:
+    from ..finishing.commands import FloatingIp
     from ..finishing.messages import Listing
-    from ..finishing.retention import FloatingIp
     from ..loop import Loop
     from ..memory import Memory
     from ..worker_io import Worker
@@ -41,7 +41,7 @@ def _parse_record(value: Sequence[float]) -> tuple[int, float]:
 
 
 class Passer:
-    """`obstacle` is why this host cannot pass packets on, or ""."""
+    """Sets the tables of nft for the linked hosts. `obstacle` is why this host cannot pass packets on, or ""."""
 
     def __init__(self, loop: Loop, kernel: MovesKernel, worker: Worker, memory: Memory) -> None:
         self._loop, self._kernel, self._worker, self._memory = loop, kernel, worker, memory
@@ -57,9 +57,9 @@ class Passer:
 
     def start(self, peers: Collection[str]) -> None:
         """Remove what a killed process has left without a record, and try the kernel."""
-        leftovers = [rules.pass_packets(peer, (), {}) for peer in peers if peer not in self._tables]
-        commands = "\n".join((rules.withhold_resets(self._withheld), *leftovers))
-        self._worker.run(functools.partial(self._kernel.run_nft, commands), lambda _failure: None)
+        leftovers = [commands.pass_packets(peer, (), {}) for peer in peers if peer not in self._tables]
+        batch = "\n".join((commands.withhold_resets(self._withheld), *leftovers))
+        self._worker.run(functools.partial(self._kernel.run_nft, batch), lambda _failure: None)
         self._probe()
 
     def report(self) -> dict[str, int]:
@@ -72,11 +72,11 @@ class Passer:
         if known and not self.obstacle:
             deadline = self._loop.now() + max(listing.seconds for listing in known)
             self._tables[peer] = (sum(len(listing.flows) for listing in known), deadline)
-            self._apply(peer, rules.pass_packets(peer, known, floating))
+            self._apply(peer, commands.pass_packets(peer, known, floating))
             self._save()
         elif self._tables.pop(peer, None) is not None:
             self._memory.forget(peer)
-            self._apply(peer, rules.pass_packets(peer, (), {}))
+            self._apply(peer, commands.pass_packets(peer, (), {}))
             self._save()
 
     def expire(self, is_alive: Callable[[str], bool]) -> None:
@@ -90,13 +90,13 @@ class Passer:
         wanted = frozenset() if self.obstacle else addresses
         if wanted != self._withheld:
             self._withheld = wanted
-            self._apply(_WITHHELD, rules.withhold_resets(wanted))
+            self._apply(_WITHHELD, commands.withhold_resets(wanted))
             self._save()
 
     def audit(self) -> None:
-        """Set that rule again if another program has removed it."""
+        """Set the rule that withholds resets again if another program has removed it."""
         if self._withheld and self._kernel.has_lost_table():
-            self._apply(_WITHHELD, rules.withhold_resets(self._withheld))
+            self._apply(_WITHHELD, commands.withhold_resets(self._withheld))
 
     def clear(self) -> None:
         """Remove all rules."""
@@ -104,18 +104,19 @@ class Passer:
         self.expire(lambda _peer: False)
         self.withhold_resets(frozenset())
 
-    def _apply(self, table: str, commands: str) -> None:
-        self._waiting[table] = commands
+    def _apply(self, table: str, batch: str) -> None:
+        """Run these commands as soon as nft is free, in place of any that still wait for the same table."""
+        self._waiting[table] = batch
         if not self._is_applying:
             self._on_applied("")
 
     def _on_applied(self, failure: str) -> None:
         if failure:
             self._on_probed(self.obstacle or failure)
-        commands, self._waiting = "\n".join(self._waiting.values()), {}
-        self._is_applying = bool(commands)
-        if commands:
-            self._worker.run(functools.partial(self._kernel.run_nft, commands), self._on_applied)
+        batch, self._waiting = "\n".join(self._waiting.values()), {}
+        self._is_applying = bool(batch)
+        if batch:
+            self._worker.run(functools.partial(self._kernel.run_nft, batch), self._on_applied)
 
     def _probe(self, _now: float = 0.0) -> None:
         self._worker.run(self._kernel.find_obstacle, self._on_probed)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
-from ..finishing.retention import FloatingIp
+from ..finishing.commands import FloatingIp
 from ..system.nftables import PLAIN_INTERFACE
 from . import devices as plan_devices
 

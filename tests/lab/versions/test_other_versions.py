@@ -12,9 +12,8 @@ import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.host import refusals, service_rules
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import announce, bird_config
 
-from lvs_agent.finishing import rules as finishing
+from lvs_agent.finishing import commands as finishing
 from lvs_agent.finishing.messages import Flow, Listing
-from lvs_agent.finishing.retention import FloatingIp
 from lvs_agent.link import sources
 from lvs_agent.link.no_accept import NoAcceptFilter
 from lvs_agent.shares.rules import Rules
@@ -81,7 +80,7 @@ def test_an_old_nft_sets_the_rules_of_a_floating_ip(address):
         replace_table(
             "inet", "outgoing", sources.send_from("outgoing", {address: ["eth0"]}, ["10.1.0.0/16", "fd00::2"])
         ),
-        finishing.pass_packets(address, [listing], {vip: FloatingIp(vip, "", "lo", "lo", 60)}),
+        finishing.pass_packets(address, [listing], {vip: finishing.FloatingIp(vip, "", "lo", "lo", 60)}),
         replace_table("inet", "refusals", refusals.list_commands("refusals", ports, refusals.ON_SERVER)),
         finishing.withhold_resets([vip]),
         change_table(None, finishing.NAT_TABLE),

@@ -13,7 +13,7 @@ from finishing_site import LARGE, PORT, VIP6, Site, ask, await_clean, await_end,
 from netns import SLOWER, becomes, wait
 from vrrp_segment import VIP, segment
 
-from lvs_agent.finishing import messages, retention, rules
+from lvs_agent.finishing import commands, messages
 from lvs_agent.link import connections, connections_io, conntrack
 
 pytestmark = pytest.mark.netns(limit=400)
@@ -172,13 +172,13 @@ def test_no_packet_circles_between_hosts_that_list_the_same_connection(site, vip
         return socket.inet_pton(family, address)
 
     family = socket.AF_INET6 if ":" in vip else socket.AF_INET
-    floating = {pack(vip): retention.FloatingIp(pack(vip), "", "eth0", "eth0", 60)}
+    floating = {pack(vip): commands.FloatingIp(pack(vip), "", "eth0", "eth0", 60)}
     for director, own, other in zip(site.directors, "12", "21"):
         director.batch(f"addr add fd00::{own}/64 dev eth0 nodad")
         listing = messages.Listing(
             pack(vip), pack(network + other), 60, (messages.Flow(pack(f"{network}9"), 4000, 80),)
         )
-        director.run("nft", rules.pass_packets(network + other, [listing], floating))
+        director.run("nft", commands.pass_packets(network + other, [listing], floating))
         director.run(
             "nft",
             "add table netdev seen { counter seen { }; chain seen { type filter hook ingress device eth0 priority -600;"

@@ -9,7 +9,7 @@ import re
 from collections import Counter
 from typing import NamedTuple
 
-from lvs_agent.finishing.rules import QUIET_TABLE
+from lvs_agent.finishing.commands import QUIET_TABLE
 from lvs_agent.ipvs.stats import Timeouts
 
 from ..directors.cluster import SYNC_DELAY, Cluster

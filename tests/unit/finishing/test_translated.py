@@ -10,7 +10,7 @@ import pytest
 
 from lvs_agent.link.connections import Activity, Connection
 from lvs_agent.link.conntrack import Ends, Translation, measure_silence
-from lvs_agent.peers_process import translated
+from lvs_agent.peers_process import moves_io
 
 VIP, OWN, CLIENT, SERVER, CONTAINER = (
     ip_address(text).packed for text in ("10.0.0.100", "10.0.0.1", "10.9.0.9", "10.0.0.20", "172.17.0.2")
@@ -39,7 +39,7 @@ def test_the_packets_that_the_new_master_passes_on(original, reply, local, passe
         is_tcp=True, original=original, reply=reply, state="established", seconds_left=9, request=b"entry"
     )
     sockets = [(Connection(*local, request=b"socket"), Activity(is_open=True))] if local else []
-    found = [row[0] for row in translated.join(sockets, translated.list_legs([flow], {VIP}), {CONTAINER}, TIMEOUTS)]
+    found = [row[0] for row in moves_io.join_legs(sockets, moves_io.list_legs([flow], {VIP}), {CONTAINER}, TIMEOUTS)]
     assert [Ends(one.peer, one.peer_port, one.address, one.port) for one in found] == passed
     assert all((one.request, one.translation) == (b"socket" if local else b"", b"entry") for one in found)
 

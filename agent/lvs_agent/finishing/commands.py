@@ -1,18 +1,37 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nft(8) commands of a host that may get a floating IP from a living one."""
+"""The commands of a move: those of ip(8) by which a former master keeps a VIP for its open TCP connections, and for
+nothing else, and those of nft(8) by which the other hosts withhold resets and pass packets on.
+
+A VIP on `lo`, as on a real server, would need other ARP sysctls for the whole host, and the host's own programs would
+go on connecting to themselves. So the VIP gets no local route. Rules deliver only the TCP and ICMP packets that arrive
+for it on its interface. IPv4 also needs the address, because the kernel sends from no other; IPv6 does not.
+
+So `ip address` shows an IPv4 VIP on this host too. A local route can take the place of the address only in the table
+`local`, and there it makes the host answer ARP for the VIP, name it in its own ARP requests, and never expire.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from ipaddress import ip_address
-from typing import TYPE_CHECKING
+from socket import IPPROTO_ICMP, IPPROTO_ICMPV6, IPPROTO_TCP
+from typing import TYPE_CHECKING, NamedTuple
 
+from ..network import RETAINED_LABEL
 from ..system.nftables import keep_nat, remove_table, replace_table
 
 if TYPE_CHECKING:
     from .messages import Flow, Listing
-    from .retention import FloatingIp
+
+ROUTE_TABLE, RULE_PREFERENCE = 112112, 112
+_ROUTE = f"local default dev lo table {ROUTE_TABLE}"
+_PROTOCOLS = {4: (IPPROTO_TCP, IPPROTO_ICMP), 6: (IPPROTO_TCP, IPPROTO_ICMPV6)}
+"""ICMP tells a connection of a smaller MTU."""
+ALREADY_DONE = ("File exists", "No such process", "Command failed")
+"""What ip prints when `retain` is repeated."""
+_SPARE_LIFETIME = 10
+"""Seconds after the deadline at which the kernel removes the address if no process has."""
 
 QUIET_TABLE = "lvs_agent_moving"
 NAT_TABLE = keep_nat("lvs_agent_finishing")
@@ -26,6 +45,52 @@ _TOO_BIG = {
     16: "icmpv6 type packet-too-big @th,288,128",
 }
 """Matches the error of a router with a smaller MTU, and selects the bits that `_quote` gives."""
+
+
+class FloatingIp(NamedTuple):
+    """A VIP with `finish_timeout`. address: packed. device: where a master has it, such as a macvlan on `interface`."""
+
+    address: bytes
+    instance: str
+    interface: str
+    device: str
+    timeout: float
+    advert_int: float = 1.0
+
+
+def retain(seconds: Mapping[FloatingIp, int]) -> str:
+    """Return the batch that keeps VIPs of one family, each for so long.
+
+    For the moment between its last two commands, a VIP responds to ARP. The next process repeats the batch without
+    undoing it first, because a host that forwards packets would meanwhile send them back to the new master.
+    """
+    commands = [f"route replace {_ROUTE}"]
+    for floating, lifetime in seconds.items():
+        vip = ip_address(floating.address)
+        for protocol in _PROTOCOLS[vip.version]:
+            packets = f"to {vip} iif {floating.interface} ipproto {protocol}"
+            # When systemd-networkd starts, it deletes all rules but its own and those with this protocol.
+            commands.append(f"rule add pref {RULE_PREFERENCE} {packets} table {ROUTE_TABLE} protocol kernel")
+        if vip.version == 4:
+            lifetimes = f"valid_lft {lifetime + _SPARE_LIFETIME} preferred_lft 0"
+            commands.append(f"address replace {vip}/32 dev lo label {RETAINED_LABEL} scope host {lifetimes}")
+            commands.append(f"route del local {vip} dev lo table local")
+    return "".join(f"{command}\n" for command in commands)
+
+
+def release(addresses: Iterable[bytes], *, are_last: bool) -> str:
+    """Return the batch that undoes `retain`, of which each command may fail.
+
+    addresses: of one family. are_last: no other VIP of that family is kept.
+    """
+    commands = []
+    for vip in map(ip_address, addresses):
+        commands += [f"rule del pref {RULE_PREFERENCE} to {vip} table {ROUTE_TABLE}"] * len(_PROTOCOLS[vip.version])
+        if vip.version == 4:
+            commands.append(f"address del {vip}/32 dev lo label {RETAINED_LABEL}")
+    if are_last:
+        commands.append(f"route del {_ROUTE}")
+    return "".join(f"{command}\n" for command in commands)
 
 
 def withhold_resets(addresses: Collection[bytes]) -> str:
@@ -67,6 +132,7 @@ def pass_packets(peer: str, listings: Sequence[Listing], floating: Mapping[bytes
 
 
 def _pass_listings(table: str, name: str, listings: Sequence[Listing], device: str, interface: str) -> Iterator[str]:
+    """Yield the set, the chain and the rules for listings whose packets arrive on one device, and have one next hop."""
     next_hop = listings[0].next_hop
     family, key_type = _FAMILIES[len(next_hop)]
     flows = [(listing.address, flow) for listing in listings for flow in listing.flows]
