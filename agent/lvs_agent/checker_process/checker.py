@@ -41,6 +41,7 @@ from .kernel_settings import KernelSettings
 from .kernel_table_io import RECONCILE_INTERVAL, RETRY_DELAY, KernelTable
 from .method_changes_io import MethodChanges
 from .notices import default_user
+from .observations import Observations
 from .packets_io import count_packets
 from .pools import Pools
 from .removed_servers import RemovedServers
@@ -95,7 +96,8 @@ class Checker:
         plan = plan_checks.plan(document, default_user(document), planned)
         self.runner = Runner(loop, self._on_result, host.random, merge=True)
         self.runner.context.paths.changed = self.send_inheritance
-        self.checks = Checks(loop, self.runner, self._write_services)
+        self.checks = Checks(loop, self.runner)
+        self.observed = Observations()
         self.pools = Pools(loop, host, document, plan, self.checks, observers.send)
         self.drains = Drains(loop, host.clock, self._on_drains_changed)
         self.dns = DnsPools(
@@ -109,6 +111,7 @@ class Checker:
         self.removed = RemovedServers(
             loop, self.table, self.pools, self.runner, is_serving=self.is_serving, on_ended=self._follow_members
         )
+        local_node = self.settings.local_node
         self.writer = TableWriter(
             loop,
             self.table,
@@ -116,8 +119,8 @@ class Checker:
             drains=self.drains,
             dns=self.dns,
             removed=self.removed,
-            checks=self.checks,
-            local_node=self.settings.local_node,
+            observed=self.observed,
+            local_node=local_node,
         )
         self.verdicts = Verdicts(
             loop,
@@ -125,6 +128,7 @@ class Checker:
             self.pools,
             self.writer,
             drains=self.drains,
+            observed=self.observed,
             on_applied=self._announce,
             on_verdicts=observers.on_verdicts,
         )
@@ -140,7 +144,7 @@ class Checker:
         """The ledger's run-time weights."""
         self.weight_signatures: Mapping[Target, Signature] = {}
         self.sticky = StickyDrains(
-            loop, self.table, self.pools, self.writer, drains=self.drains, local_node=self.settings.local_node
+            loop, self.table, self.pools, self.writer, drains=self.drains, observed=self.observed, local_node=local_node
         )
         self.pings_file: StateFile[set[str]] | None = None
         self.state_folder = ""
@@ -179,8 +183,7 @@ class Checker:
         self._apply_requests()
         self.runner.context.paths.original.update(inheritance.accept_local)
         self.settings.inherit(inheritance)
-        self.writer.broken_paths.update(inheritance.broken_paths)
-        self.writer.errors.update(inheritance.errors)
+        self.observed.broken_paths, self.observed.errors = inheritance.broken_paths, inheritance.errors
         self.checks.primaries.inherit_primaries(inheritance.primaries)
         self.host.load_module()
         current = self.table.dump()
@@ -260,8 +263,8 @@ class Checker:
             has_sync_daemons=self.settings.sync.configured,
             owns_backup_only=node.owns_sysctl,
             announces=self.announcements is not None,
-            broken_paths=self.writer.broken_paths,
-            errors=self.writer.errors,
+            broken_paths=self.observed.broken_paths,
+            errors=self.observed.errors,
             primaries=self.checks.primaries.list_primaries(),
         ).encode()
 

@@ -4,17 +4,14 @@
 
 from __future__ import annotations
 
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-)
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Callable
 
 from ..checks.protocols.track_file import FileCheck
 from ..plan import checks as plan_checks
 from ..plan import track_checks
 from ..system.watched_files_io import initialise, read
 from .primaries import Primaries
-from .stall_watch import StallWatch
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -29,9 +26,10 @@ if TYPE_CHECKING:
 class Checks:
     """The checks of all pools."""
 
-    def __init__(self, loop: Loop, runner: Runner, on_stalls_changed: Callable[[list[str]], None]) -> None:
+    def __init__(self, loop: Loop, runner: Runner) -> None:
         self._loop, self.runner = loop, runner
-        self.stalls = StallWatch(loop, runner.context, on_stalls_changed)
+        self.on_loaded: Callable[[Iterable[plan_checks.Service]], None] = lambda _services: None
+        """Gets the services whose checks run from now on."""
         self.primaries = Primaries(loop, runner.context)
         self.inherited: set[CheckKey] = set()
         """Checks whose verdict was reported before they began, so that a first result which agrees is no news."""
@@ -43,13 +41,13 @@ class Checks:
         """Run the plan's checks. continues: servers have clients already, so new checks get all their retries."""
         self._configure_presence(document, plan)
         self.runner.load(plan.checks, adoption.verdicts.get, reloaded=continues)
-        self.stalls.configure(plan.services.values())
+        self.on_loaded(plan.services.values())
         if adoption.edited:
             self.runner.repeat_failed(adoption.edited)
 
     def stop(self) -> None:
         """End all checks."""
-        self.stalls.configure(())
+        self.on_loaded(())
         self.primaries.stop()
         self.runner.stop()
         if self.presence is not None:

@@ -30,9 +30,7 @@ from ..plan import script_helper
 from ..state_file_io import list_damage
 from ..system import open_files_io
 from .checker import Checker, Observers
-from .client_watch import ClientWatch
 from .commands import Commands
-from .error_watch import ErrorWatch
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .host_io import Host
@@ -50,6 +48,7 @@ from .resets_io import Resets
 from .service_rules_io import list_missing_rules
 from .tunnel_entries_io import TunnelEntries
 from .udp_flows_io import UdpFlows
+from .watches import Watches
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -140,7 +139,7 @@ def run(
     keeper = LedgerKeeper(checker, channel.send)
     commands = Commands(checker, keeper, channel.send)
     examiner, resets = Examiner(checker, channel.send, find_blocked_servers), Resets(checker)
-    clients, tunnels = ClientWatch(checker), TunnelEntries(checker)
+    watches, tunnels = Watches(checker, resets), TunnelEntries(checker)
     left_out = list_left_out(document, checker.document)
 
     def reload(document: model.Document) -> None:
@@ -175,7 +174,7 @@ def run(
             *checker.pools.notices.notifier.list_problems(),
             *checker.repairs.list_problems(loop.now()),
             *checker.checks.primaries.list_problems(),
-            *clients.piles.list_problems(),
+            *watches.piles.list_problems(),
             *resets.list_problems(),
             *tunnels.list_problems(),
             *marks.list_problems(),
@@ -210,7 +209,7 @@ def run(
     resets.resume()
     keeper.start()
     UdpFlows(checker).watch()
-    ErrorWatch(checker, resets)
+    watches.start()
     Supervision(loop, scripts, checker.pools.notices.notifier)
     examiner.configure()
     marks.configure(document, checker.plan.services.values())

@@ -39,7 +39,7 @@ class Inheritance(NamedTuple):
     """No checker has run before."""
     broken_paths: Mapping[ServiceKey, frozenset[str]] = MappingProxyType({})
     errors: Mapping[str, Errors] = MappingProxyType({})
-    """Both as in TableWriter. Clients would have to suffer again for the next process to find them."""
+    """Both as in Observations. Clients would have to suffer again for the next process to find them."""
     primaries: Mapping[str, tuple[str, float]] = MappingProxyType({})
     """As `Primaries.list_primaries` gives them."""
 

@@ -131,7 +131,7 @@ class LedgerKeeper:
                 servers = []
                 for server in service.pool.servers:
                     key = Key(DRAIN, *destination_in(service, place.key, str(server.key)).key)
-                    is_broken = server.key in self._checker.writer.broken_paths.get(place.key, ())
+                    is_broken = server.key in self._checker.observed.broken_paths.get(place.key, ())
                     servers.append(self._describe_server(service, server, key, is_broken=is_broken))
                 pools.append(Pool(service.name, servers, pins_clients=place.scheduler == "dh"))
         keys = {server.key for pool in pools for server in pool.servers}

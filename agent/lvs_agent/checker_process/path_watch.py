@@ -10,14 +10,13 @@ Nothing is sent until a client is stuck. A broken server has no clients, so only
 from __future__ import annotations
 
 import logging
-import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts import Clients
 
-from ..ipvs.table import Forward
+from ..ipvs.table import Forward, ServiceKey
 from ..measure import clients
 from ..plan.checks import destination_in
 from ..pool.piles import list_unfinishing
@@ -25,7 +24,7 @@ from ..pool.piles import list_unfinishing
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 
-    from ..ipvs.table import Destination, ServiceKey
+    from ..ipvs.table import Destination
     from ..worker_io import Worker
     from .checker import Checker
     from .counted import Counted
@@ -36,118 +35,110 @@ WITNESSES = 2
 """The number of other servers that get a handshake for comparison."""
 MAX_ASKED = 30
 """The most servers in doubt that get one at a time."""
+_Broken = Mapping[ServiceKey, frozenset[str]]
 
 
 class _Trial(NamedTuple):
-    """The handshakes for one kernel service. sample: the connections before them."""
+    """The handshakes for one kernel service. sample: the connections before them. accepted: by server."""
 
     counted: Counted
     doubted: frozenset[str]
     sample: clients.Sample
+    accepted: Mapping[str, bool]
 
 
 class PathWatch:
-    """Keeps `Checker.writer.broken_paths` up to date."""
+    """Makes the handshakes, and judges by them."""
 
     def __init__(self, checker: Checker) -> None:
         self._checker = checker
         self._worker: Worker | None = None
         self._running: set[ServiceKey] = set()
-        self._results: list[tuple[_Trial, Mapping[str, bool]]] = []
-        self._due: list[tuple[_Trial, Mapping[str, bool]]] = []
-        """The results from before the present sample."""
+        self._ended: list[_Trial] = []
+        self._due: list[_Trial] = []
+        """Those that had ended before the present sample."""
 
-    def needs_next_look(self) -> bool:
-        """Return whether handshakes that have failed await their verdict, or a server is out."""
-        has_failures = any(False in accepted.values() for _trial, accepted in self._results)
-        return has_failures or bool(self._checker.writer.broken_paths)
+    def has_failed_handshakes(self) -> bool:
+        """Return whether handshakes that have failed await the next look."""
+        return any(False in trial.accepted.values() for trial in self._ended)
 
-    def needs_sample(self, services: Sequence[Counted]) -> bool:
-        """Begin a look, and return whether it needs the list of connections."""
-        self._due, self._results = self._results, []
-        has_failures = any(False in accepted.values() for _trial, accepted in self._due)
+    def begin_look(self, services: Sequence[Counted]) -> bool:
+        """Take the trials that have ended, and return whether `find_broken` needs a sample of the connections."""
+        has_failures = self.has_failed_handshakes()
+        self._due, self._ended = self._ended, []
         idle = (counted for counted in self._select_testable(services) if counted.key not in self._running)
         return has_failures or any(map(_list_suspects, idle))
 
     def _select_testable(self, services: Sequence[Counted]) -> Sequence[Counted]:
         return () if self._checker.document.net_namespace_ipvs else services
 
-    def examine(self, services: Sequence[Counted], sample: clients.Sample) -> None:
-        """Judge the handshakes that have ended, and begin the next ones."""
-        services, broken = self._select_testable(services), self._checker.writer.broken_paths
-        for key in broken.keys() - {counted.key for counted in services}:
-            self._set_broken(key, frozenset())
-        suspects = {counted.key: _list_suspects(counted) for counted in services if counted.key not in self._running}
-        for trial, accepted in self._due:
-            self._judge(trial, accepted, sample)
+    def find_broken(self, before: _Broken, services: Sequence[Counted], sample: clients.Sample) -> _Broken:
+        """Return the broken paths after the trials that have ended, and begin the next trials."""
+        services = self._select_testable(services)
+        broken = {counted.key: before.get(counted.key, frozenset()) for counted in services}
+        stuck = {each.key: _list_stuck(each, sample) for each in services if each.key not in self._running}
+        for trial in self._due:
+            key = trial.counted.key
+            self._running.discard(key)
+            broken[key] = self._select_up(trial.counted, _judge_trial(trial, broken.get(key, frozenset()), sample))
         for counted in services:
             if counted.key in self._running:
                 continue
-            groups = counted.group_clients(sample.connections) if suspects.get(counted.key) else {}
-            stuck = {name for name in suspects.get(counted.key, ()) if clients.count_stuck_clients(groups[name])}
-            doubted = self._select_up(counted, stuck.union(broken.get(counted.key, ())))
-            if doubted:
-                self._begin_trial(_Trial(counted, doubted, sample))
+            if doubted := self._select_up(counted, broken[counted.key].union(stuck.get(counted.key, ()))):
+                self._begin_trial(_Trial(counted, doubted, sample, accepted={}))
             else:
-                self._set_broken(counted.key, doubted)
+                broken[counted.key] = frozenset()
+        return {key: names for key, names in broken.items() if names}
 
-    def _select_up(self, counted: Counted, names: set[str]) -> frozenset[str]:
-        """A server that fails its checks is theirs to judge, and returns as soon as they pass."""
+    def _select_up(self, counted: Counted, names: Iterable[str]) -> frozenset[str]:
+        """Return those of these servers that pass their checks. Any other returns as soon as it does."""
         state = self._checker.states.get(counted.service.name)
         states = state.server_states if state is not None else {}
         return frozenset(name for name in names if name in states and states[name].up)
 
     def _begin_trial(self, trial: _Trial) -> None:
+        """Let the thread make handshakes with the servers in doubt, and with witnesses."""
         from ..worker_io import Worker  # noqa: PLC0415 - most directors never need a thread
 
-        service, key, servers, _rows = trial.counted
+        service, key, servers = trial.counted.service, trial.counted.key, trial.counted.servers
         witnesses = [name for name in servers if name not in trial.doubted and _is_direct(trial.counted, name)]
         names = [*sorted(trial.doubted)[:MAX_ASKED], *witnesses[:WITNESSES]]
         asked = {name: destination_in(service, key, name) for name in names}
         self._worker = self._worker or Worker(self._checker.loop)
         work = partial(_ask_servers, key, asked, self._checker.document)
         try:
-            self._worker.run(work, lambda accepted: self._results.append((trial, accepted)))
+            self._worker.run(work, lambda accepted: self._ended.append(trial._replace(accepted=accepted)))
         except RuntimeError as error:
             log.warning("%s: the clients' path to its servers cannot be tested now: %s", service.name, error)
         else:
             self._running.add(key)
 
-    def _judge(self, trial: _Trial, accepted: Mapping[str, bool], sample: clients.Sample) -> None:
-        key = trial.counted.key
-        self._running.discard(key)
-        failed = {name for name in trial.doubted if accepted.get(name) is False} if any(accepted.values()) else set()
-        before = self._checker.writer.broken_paths.get(key, frozenset())
-        present = trial.counted.group_clients(sample.connections)
-        new = trial.counted.group_clients(clients.list_new(trial.sample, sample))
-        servers = {name: destination_in(trial.counted.service, key, name) for name in new}
-        serving = {name for name in new if clients.judge_server(new[name], servers[name]) is Clients.SERVED}
-        is_sticky = bool(trial.counted.service.block.persistence_timeout)
-        stuck = {name: clients.count_stuck_clients(own, is_sticky=is_sticky) for name, own in present.items()}
-        # A scan leaves stuck clients everywhere, so another server has to show that it serves real ones. But wlc gives
-        # all clients to a server that has just returned. Then it is enough that several are stuck there, and none on
-        # some other server.
-        needed = 1 if serving else clients.MIN_STUCK if 0 in stuck.values() else math.inf
-        failed = {name for name in failed if name in before or (name not in serving and stuck[name] >= needed)}
-        self._set_broken(key, self._select_up(trial.counted, failed))
 
-    def _set_broken(self, key: ServiceKey, names: frozenset[str]) -> None:
-        writer = self._checker.writer
-        before = writer.broken_paths.pop(key, frozenset())
-        if names:
-            writer.broken_paths[key] = names
-        for name in sorted(names - before):
-            log.warning("%s: clients cannot connect to %s although its checks pass, so it gets none", key, name)
-        for name in sorted(before - names):
-            log.info("%s: the clients' path to %s no longer counts as broken", key, name)
-        if names != before:
-            self._checker.send_inheritance()
-            services = self._checker.plan.services
-            writer.write_services([name for name, service in services.items() if key in service.keys])
+def _judge_trial(trial: _Trial, broken: frozenset[str], sample: clients.Sample) -> frozenset[str]:
+    """Return the servers that are broken after a trial. broken: those that were so before it."""
+    counted = trial.counted
+    if not any(trial.accepted.values()):  # this director may have met an allow-list
+        return frozenset()
+    failed = frozenset(name for name in trial.doubted if trial.accepted.get(name) is False)
+    serving = {
+        name
+        for name, new in counted.group_clients(clients.list_new(trial.sample, sample)).items()
+        if clients.judge_server(new, destination_in(counted.service, counted.key, name)) is Clients.SERVED
+    }
+    is_sticky = bool(counted.service.block.persistence_timeout)
+    present = counted.group_clients(sample.connections)
+    stuck = {name: clients.count_stuck_clients(own, is_sticky=is_sticky) for name, own in present.items()}
+    if serving:  # a scan leaves stuck clients everywhere, so another server has to show that it serves real ones
+        troubled = {name for name, count in stuck.items() if count and name not in serving}
+    elif 0 in stuck.values():  # none can, while wlc gives all clients to a server that has just returned
+        troubled = {name for name, count in stuck.items() if count >= clients.MIN_STUCK}
+    else:
+        troubled = set()
+    return failed & (broken | troubled)
 
 
 def _ask_servers(key: ServiceKey, servers: Mapping[str, Destination], document: model.Document) -> dict[str, bool]:
-    """Runs in the thread, where the long import holds up no check."""
+    """Return whether each server accepts a handshake. Runs in the thread, where the long import holds up no check."""
     try:
         from ..measure.handshakes_io import try_handshakes  # noqa: PLC0415
 
@@ -158,10 +149,18 @@ def _ask_servers(key: ServiceKey, servers: Mapping[str, Destination], document: 
 
 
 def _is_direct(counted: Counted, name: str) -> bool:
-    """With NAT, clients and checks use the same address of the server."""
+    """Return whether a server has DR or TUN. With NAT, clients and checks use the same address of the server."""
     return counted.service.destinations[name].forward is not Forward.MASQ
 
 
+def _list_stuck(counted: Counted, sample: clients.Sample) -> set[str]:
+    """Return the suspects on which a client is stuck in its handshake."""
+    suspects = _list_suspects(counted)
+    groups = counted.group_clients(sample.connections) if suspects else {}
+    return {name for name in suspects if clients.count_stuck_clients(groups[name])}
+
+
 def _list_suspects(counted: Counted) -> set[str]:
+    """Return the DR and TUN servers that hardly end a connection, by their counters."""
     names = list_unfinishing(counted.servers) if counted.key.port else ()
     return {name for name in names if _is_direct(counted, name)}

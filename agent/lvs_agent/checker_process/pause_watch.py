@@ -8,7 +8,7 @@ A server without clients has workers to spare. It may also be drained for a rest
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..pool.piles import list_attracting, list_unfinishing
@@ -16,16 +16,14 @@ from .records import list_checks
 
 if TYPE_CHECKING:
     from ..checks.task import Task
-    from .checker import Checker
     from .counted import Counted
 
 
-def end_odd_pauses(checker: Checker, services: Iterable[Counted]) -> bool:
-    """Compare the servers of each service in which a check pauses; return whether there is one.
+def end_odd_pauses(tasks: Mapping[Any, Task[Any]], services: Iterable[Counted]) -> bool:
+    """End the long pauses of odd and of spare servers; return whether any check was in such a pause.
 
     One task may stand for several services. It keeps its pause if its server is busy in one, and odd in none.
     """
-    tasks = checker.runner.context.tasks
     spare: set[Task[Any]] = set()
     busy, odd = set(spare), set(spare)
     for service, _key, servers, rows in services:
@@ -36,8 +34,12 @@ def end_odd_pauses(checker: Checker, services: Iterable[Counted]) -> bool:
         weights = {name: row.destination.weight for name, row in rows.items()}
         odd_servers = list_attracting(servers, weights) | list_unfinishing(servers)
         for key in paused:
-            is_busy = key.server in rows and rows[key.server].active
-            (odd if key.server in odd_servers else busy if is_busy else spare).add(tasks[key])
+            if key.server in odd_servers:
+                odd.add(tasks[key])
+            elif key.server in rows and rows[key.server].active:
+                busy.add(tasks[key])
+            else:
+                spare.add(tasks[key])
     for task in odd | (spare - busy):
         task.hasten(task.schedule.delay_loop)
     return bool(odd or busy or spare)

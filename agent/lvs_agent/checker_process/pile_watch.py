@@ -21,7 +21,7 @@ INTERVAL = 10.0
 
 
 class PileWatch:
-    """The counters include old connections, so two samples of the list have to confirm them."""
+    """Finds suspects by the counters. Those include old connections, so two samples of the list have to confirm."""
 
     def __init__(self) -> None:
         self._looked_at = -math.inf

@@ -101,7 +101,7 @@ class Resets:
         for service in self._checker.plan.services.values():
             if service.block.reset_connections:
                 endpoints += (one for one in list_endpoints(service) if one.protocol == "TCP" and one.key in removals)
-                if self._checker.checks.stalls.may_be_cut_off(service.name):
+                if self._checker.observed.may_be_cut_off(service.name, self._checker.loop.now()):
                     doubted.update(service.keys)
         if not endpoints:
             return

@@ -69,7 +69,7 @@ def report(
     histories: by service and server. count_rise: the successes that a failed check needs.
     suspended: the services whose checks rest because of ha_suspend.
 
-    The JSON is built as text: for 10,000 servers that takes half the time, and the parent passes it on unparsed.
+    The JSON is built as text: for 10,000 servers that takes half the time, during which no check runs.
     """
     checks: dict[tuple[str, Hashable], list[str]] = {}
     failures: dict[tuple[str, Hashable], list[LastAttempt | None]] = {}

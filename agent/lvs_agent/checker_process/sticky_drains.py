@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from .drains import Drains
     from .kernel_table_io import KernelTable
     from .local_node import LocalNode
+    from .observations import Observations
     from .pools import Pools
     from .table_writer import TableWriter
 
@@ -37,10 +38,11 @@ class StickyDrains:
         writer: TableWriter,
         *,
         drains: Drains,
+        observed: Observations,
         local_node: LocalNode,
     ) -> None:
         self._loop, self._table, self._pools, self._writer = loop, table, pools, writer
-        self._drains, self._local_node = drains, local_node
+        self._drains, self._observed, self._local_node = drains, observed, local_node
         self.expiry = TemplateExpiry("", None)
 
     def review(self, _now: float = 0.0) -> None:
@@ -53,8 +55,8 @@ class StickyDrains:
             method = choose_method(holders, may_switch=not self._local_node.has_foreign_services)
         if not method.expires and not self.expiry.suspend():
             method = choose_method(holders, may_switch=False)
-        if set(method.limited) != set(self._writer.sticky):
-            self._writer.sticky = method.limited
+        if set(method.limited) != set(self._observed.sticky):
+            self._observed.sticky = method.limited
             self._writer.write_all()
         if method.expires:
             self.expiry.restore()
@@ -67,7 +69,7 @@ class StickyDrains:
             place, service = stats.service.key, services[stats.service.key]
             names = {destination_in(service, place, name).key: name for name in service.real_servers}
             states = self._pools.states[service.name].server_states
-            broken = self._writer.broken_paths.get(place, ())
+            broken = self._observed.broken_paths.get(place, ())
             for row in (row for row in stats.destinations if row.persistent):
                 name = names.get(row.destination.key, "")
                 is_working = name in states and not states[name].failed and name not in broken

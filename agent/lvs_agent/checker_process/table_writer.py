@@ -8,29 +8,25 @@ virtual_server names are not changed.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from ipaddress import ip_address
-from typing import (
-    TYPE_CHECKING,
-)
+from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 
 from ..ipvs.diff import diff
 from ..plan import checks as plan_checks
-from ..plan.services import hashes_idle_servers
 from ..pool.decision import Circumstances, Decisions, decide
-from ..pool.errors import Errors
 
 if TYPE_CHECKING:
     from ..ipvs.table import Entry, ServiceKey, Table
     from ..loop import Loop
-    from .checks import Checks
     from .dns_pools import DnsPools
     from .drains import Drains
     from .kernel_table_io import KernelTable
     from .local_node import LocalNode
+    from .observations import Observations
     from .pools import Pools
     from .removed_servers import RemovedServers
 
@@ -52,22 +48,16 @@ class TableWriter:
         drains: Drains,
         dns: DnsPools,
         removed: RemovedServers,
-        checks: Checks,
+        observed: Observations,
         local_node: LocalNode,
     ) -> None:
         self._loop, self._table, self._pools = loop, table, pools
-        self._drains, self._dns, self._stalls, self._local_node = drains, dns, checks.stalls, local_node
+        self._drains, self._dns, self._observed, self._local_node = drains, dns, observed, local_node
         self._removed = removed
         self.next_update = 0.0
         """The time until which verdicts are collected."""
         self.weights_time = 0.0
         """The time for which slow-start weights were last computed."""
-        self.broken_paths: dict[ServiceKey, frozenset[str]] = {}
-        """By kernel service: the servers that clients cannot connect to (path_watch.py)."""
-        self.errors: dict[str, Errors] = {}
-        """By virtual server (error_watch.py)."""
-        self.sticky: Collection[Hashable] = ()
-        """As (virtual server, name), the drained servers that need a weight for their clients (sticky_drains.py)."""
         self._foreign: set[ServiceKey] = set()
         """Services of ours that another program had set before the agent started: a stop leaves them."""
 
@@ -157,7 +147,7 @@ class TableWriter:
         """
         service, circumstances = self._read_circumstances(service)
         pin = None if as_master or not service.services else self._local_node.find_pin(service, service.services[0])
-        broken = {name for place in service.services for name in self.broken_paths.get(place.key, ())}
+        broken = {name for place in service.services for name in self._observed.broken_paths.get(place.key, ())}
         drains = self._drains.find_drained(service)
         circumstances = circumstances._replace(drains=drains, broken_paths=broken, pin=pin)
         return self._decide(service, circumstances)
@@ -176,18 +166,10 @@ class TableWriter:
         if idle or removed:
             service = replace(service, destinations={**idle, **removed, **service.destinations})
         is_sticky_drain = bool(effective.global_defs(self._pools.document).sticky_drain)
-        stalled = self._stalls.list_stalled(service)
-        return service, Circumstances(
+        return service, self._observed.make_circumstances(service)._replace(
             left_dns=idle,
             removed=removed,
             keeps_sessions=is_sticky_drain and any(place.timeout for place in service.services),
-            sticky=[name for name in service.real_servers if (service.name, name) in self.sticky]
-            if self.sticky
-            else (),
-            stalled=stalled,
-            giving_errors=self.errors.get(service.name, Errors()).overdue,
-            has_errors=not hashes_idle_servers(service.block),  # only for a hash do late servers count as stalled
-            with_threshold={name for name, server in service.destinations.items() if server.upper} if stalled else (),
             moves_flows=effective.has_udp_flows(service.block) and self._table.expires_connections(),
         )
 
@@ -196,7 +178,7 @@ class TableWriter:
         decided: tuple[Circumstances, Decisions] | None = None
         for place in service.services:
             drains, pin = self._drains.find_states(service, place.key), self._local_node.find_pin(service, place)
-            broken = self.broken_paths.get(place.key, ())
+            broken = self._observed.broken_paths.get(place.key, ())
             circumstances = shared._replace(drains=drains, broken_paths=broken, pin=pin)
             if decided is None or decided[0] != circumstances:  # a group may have thousands of equal members
                 decided = circumstances, self._decide(service, circumstances)

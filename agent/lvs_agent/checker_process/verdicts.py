@@ -6,11 +6,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Iterable
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-    cast,
-)
+from typing import TYPE_CHECKING, Callable, cast
 
 from ..checks.protocols.upstream import UpstreamCheck
 from ..control import events
@@ -18,8 +14,8 @@ from ..plan import mail as plan_mail
 from ..pool import state as pool_state
 from .history import FailedCheck
 from .notices import CheckChange
+from .observations import Observations, is_hurt_by_false_alarms
 from .records import list_checks
-from .stall_watch import is_watched
 
 if TYPE_CHECKING:
     from ..checks import scheduler
@@ -45,12 +41,13 @@ class Verdicts:
         writer: TableWriter,
         *,
         drains: Drains,
+        observed: Observations,
         on_applied: Callable[[], None],
         on_verdicts: Callable[[Iterable[str]], None],
     ) -> None:
         """on_applied: called when the pools are up to date. on_verdicts: gets those with new verdicts."""
         self._loop, self._checks, self._pools, self._writer, self._drains = loop, checks, pools, writer, drains
-        self._on_applied, self._on_verdicts = on_applied, on_verdicts
+        self._observed, self._on_applied, self._on_verdicts = observed, on_applied, on_verdicts
         self.waiting: dict[str, list[pool_state.Verdict]] = {}
         """By virtual server. An empty list has its pool evaluated again."""
         self._changes: dict[str, list[CheckChange]] = {}
@@ -91,20 +88,20 @@ class Verdicts:
         self._loop.wake("verdicts", max(self._loop.now(), self._writer.next_update), self.apply_certain)
 
     def _allow_for_outage(self, key: CheckKey, *, has_passed: bool) -> None:
-        """A check's verdict has changed, perhaps because this director has lost its network or got it back."""
+        """Doubt a new failure, or repeat checks after a recovery: this director may have lost its network."""
         service = self._pools.plan.services[key.service]
         if not has_passed:
             if self._pools.states[key.service].server_states[key.server].up:
-                self._checks.stalls.note_failure(key.service)
+                self._observed.note_failure(key.service, self._loop.now())
             return
         # This check is rare, and has probably failed with the other one. It must not keep a restarted server out.
         server_checks = list_checks(service.pool.by_key[key.server])
         rare = [each for each in server_checks if isinstance(each.check, UpstreamCheck) and each != key]
         self._checks.runner.restart_attempts(rare)
         self._checks.runner.repeat_failed(rare)
-        if is_watched(service):  # a slower check would time out only now
+        if is_hurt_by_false_alarms(service):  # a slower check would time out only now
             self._checks.runner.restart_attempts(server_checks)
-        if key.service in self._checks.stalls.list_doubts():
+        if key.service in self._observed.list_doubts(self._loop.now()):
             waiting = self.waiting.get(key.service, ())
             self._checks.runner.repeat_failed(cast("CheckKey", verdict.check) for verdict in waiting)
 
@@ -139,7 +136,7 @@ class Verdicts:
 
     def apply_certain(self, _now: float) -> None:
         """Apply the verdicts that are not in doubt. Linked directors are compared by the others too."""
-        doubts = self._checks.stalls.list_doubts()
+        doubts = self._observed.list_doubts(self._loop.now())
         verdicts = {name: self.waiting.pop(name) for name in doubts if name in self.waiting}
         changes = {name: self._changes.pop(name) for name in doubts if name in self._changes}
         self.apply_all()

@@ -142,7 +142,7 @@ def describe_pool(probe: Probe, entry: Entry | None) -> Pool:
     if all(server.key in probe.sorry_servers for server in servers):
         return Pool(obstacle="no real server gets clients")
     limits = {server.upper for server in servers}
-    is_only_stalled = limits == {0, 1} and not probe.has_uthreshold  # see checker_process/stall_watch.py
+    is_only_stalled = limits == {0, 1} and not probe.has_uthreshold  # see checker_process/observations.py
     if any(limits) and not is_only_stalled:
         return Pool(servers, "requests would count towards a server's limit of connections")
     idle = [server for server in entry.destinations if not server.weight and server.key not in probe.sorry_servers]

@@ -60,9 +60,9 @@ MECHANISMS = {
     "bad-response-grace": _replace_line(BALANCED, "bad_response_grace"),
     "bad-response-timeout": _skip(BALANCED, "checker_process.resets_io.Resets.free_clients"),
     "long-pause": _replace_line(BALANCED, "max_delay_loop"),
-    "end-of-a-long-pause": _skip(BALANCED, "checker_process.client_watch.end_odd_pauses", result=False),
-    "path-broken": _skip(BALANCED, "checker_process.path_watch.PathWatch._set_broken"),
-    "wait-for-the-network": _skip(BALANCED, "checker_process.stall_watch.StallWatch.note_failure"),
+    "end-of-a-long-pause": _skip(BALANCED, "checker_process.watches.end_odd_pauses", result=False),
+    "path-broken": _skip(BALANCED, "checker_process.path_watch._judge_trial", result=frozenset()),
+    "wait-for-the-network": _skip(BALANCED, "checker_process.observations.Observations.note_failure"),
     "lease": _skip(BALANCED, "vrrp_process.link_reasons.LinkReasons.follow"),
 }
 
