@@ -32,17 +32,21 @@ Otherwise a fault of all hosts would pass the VIP around: each host looks health
 class Binding(NamedTuple):
     """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since.
 
-    memory: the seconds for which that failure counts; 0 until the VIP has left.
+    counts_for: the seconds for which that failure counts; 0 until the VIP has left.
     errors_since: since when it had got nothing but errors at the VIP.
     """
 
     address: str = LOCAL_ADDRESS
     failed_at: float = -math.inf
-    memory: float = 0.0
+    counts_for: float = 0.0
     errors_since: float = math.inf
 
+    def dump(self) -> tuple[str, float, float]:
+        """Return what `parse_bindings` reads."""
+        return self.address, self.failed_at, self.counts_for
 
-class Host(NamedTuple):
+
+class Sockets(NamedTuple):
     """bound: the addresses on which the check's port listens. addresses: the host's own, each with its interfaces."""
 
     port: int
@@ -53,40 +57,43 @@ class Host(NamedTuple):
 def parse_bindings(value: Any) -> dict[str, Binding]:
     """Read the bindings of the previous process from their JSON. Raises ValueError or TypeError."""
     return {
-        key: Binding(str(ip_address(address)), float(failed_at), float(memory))
-        for key, (address, failed_at, memory) in value.items()
+        key: Binding(str(ip_address(address)), float(failed_at), float(seconds))
+        for key, (address, failed_at, seconds) in value.items()
     }
 
 
-def needs_host(binding: Binding, outcome: Outcome) -> bool:
+def needs_sockets(binding: Binding, outcome: Outcome) -> bool:
     """Return whether an outcome may be about the wrong address: it was refused, or the VIP or a socket may be gone."""
     return binding.address != LOCAL_ADDRESS or (not outcome.ok and outcome.kind is FailureKind.REFUSED)
 
 
 def follow(
-    binding: Binding, outcome: Outcome, places: Places, host: Host, now: float
+    binding: Binding, outcome: Outcome, places: Places, sockets: Sockets, now: float
 ) -> tuple[Binding, Outcome | None]:
     """Return where to connect next, and the outcome that counts; None if the attempt went to the wrong address."""
-    vips = [address for address in places.vips if address in host.bound]
-    own = [
+    bound_vips = [address for address in places.vips if address in sockets.bound]
+    bound_own = [
         address
-        for address in sorted(host.bound)
-        if address not in places.vips and not places.interfaces.isdisjoint(host.addresses.get(address, ()))
+        for address in sorted(sockets.bound)
+        if address not in places.vips and not places.interfaces.isdisjoint(sockets.addresses.get(address, ()))
     ]
-    if own and not vips and host.port == places.client_port:
-        text = f"it listens only on {own[0]}, where clients of the VIP do not reach it"
+    testable_vips = [address for address in bound_vips if address in sockets.addresses and places.may_trust_socket]
+    address = next(iter(bound_own + testable_vips), LOCAL_ADDRESS)
+
+    misses_clients = bound_own and not bound_vips and sockets.port == places.client_port
+    if misses_clients:
+        text = f"it listens only on {bound_own[0]}, where clients of the VIP do not reach it"
         return Binding(), Outcome(False, text, kind=FailureKind.REFUSED)
-    held = [address for address in vips if address in host.addresses and places.may_trust_socket]
-    address = next(iter((*own, *held)), LOCAL_ADDRESS)
-    if address == binding.address and address in held:
+    was_asked_at_vip = address == binding.address and address in testable_vips
+    if was_asked_at_vip:
         return Binding(address) if outcome.ok else _note_failure(binding, outcome, now), outcome
-    if vips and address == LOCAL_ADDRESS:
-        if binding.address in vips:
-            binding = binding._replace(memory=min(MAX_MEMORY, 2 * binding.memory or FIRST_MEMORY))
-        return binding._replace(address=address), _judge_socket(binding, vips[0], places, now)
-    if address not in (binding.address, LOCAL_ADDRESS):
-        return binding._replace(address=address), None
-    return Binding(address), outcome
+    cannot_be_asked = bound_vips and address == LOCAL_ADDRESS
+    if cannot_be_asked:
+        if binding.address in bound_vips:  # the VIP has just left
+            binding = binding._replace(counts_for=min(MAX_MEMORY, 2 * binding.counts_for or FIRST_MEMORY))
+        return binding._replace(address=address), _judge_socket(binding, bound_vips[0], places, now)
+    listens_elsewhere = address not in (binding.address, LOCAL_ADDRESS)
+    return (binding._replace(address=address), None) if listens_elsewhere else (Binding(address), outcome)
 
 
 def _note_failure(binding: Binding, failure: Outcome, now: float) -> Binding:
@@ -95,10 +102,11 @@ def _note_failure(binding: Binding, failure: Outcome, now: float) -> Binding:
 
 
 def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Outcome:
+    """Return what counts for an application that listens only on a VIP at which this host cannot ask it."""
     if not places.may_trust_socket:
         text = f"it listens only on {vip}, but a check that fails closed needs 127.0.0.1 or the host's own address too"
         return Outcome(False, text, kind=FailureKind.REFUSED)
-    if now - binding.failed_at < binding.memory:
+    if now - binding.failed_at < binding.counts_for:
         text = f"it listens only on {vip}, and failed when this host last had that address"
         # An error resets connections, which timeouts and the occasional errors of an overload must not do.
         have_errors_lasted = binding.failed_at - binding.errors_since >= ERROR_TIMEOUT

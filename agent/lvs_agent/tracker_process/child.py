@@ -1,9 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts.
-
-Long because the results of all kinds of condition meet only here.
-"""
+"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts."""
 
 from __future__ import annotations
 
@@ -54,7 +51,7 @@ GRADES, BINDINGS, HOLDS = "\0grades", "\0bindings", "\0holds"
 """The subjects in the memory that hold these for all conditions."""
 
 
-class CheckKey(NamedTuple):
+class ConditionKey(NamedTuple):
     """The key of a network check in the runner, whose log uses `service` and `server`."""
 
     service: str
@@ -64,9 +61,9 @@ class CheckKey(NamedTuple):
     waits_longer: bool = False
 
     @property
-    def subject(self) -> CheckKey:
+    def subject(self) -> ConditionKey:
         """The key of the condition itself."""
-        return CheckKey(self.service, self.condition)
+        return ConditionKey(self.service, self.condition)
 
     @property
     def check(self) -> Check:
@@ -133,9 +130,9 @@ class Tracker:
         self._units, self._rests = Units(loop, SeenDaemons(handover_path)), Rests(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
-        self._bindings: dict[CheckKey, binding.Binding] = {}
+        self._bindings: dict[ConditionKey, binding.Binding] = {}
         self._slowness = Slowness()
-        self._only_at_vip: set[CheckKey] = set()
+        self._only_at_vip: set[ConditionKey] = set()
         """The conditions whose application listens on no other address."""
         self._reported: messages.TrackedChecks | None = None
         self._report = Throttle(loop, self._send_report, lambda: len(self._plans)).request
@@ -150,36 +147,37 @@ class Tracker:
             self._memory.forget(name + WITHOUT_FLOOR)
         self._unanswered.clear()
         self._units.lone = list_lone_units(document)
-        self._resume_bindings()
         self._load_checks()
         for name, plan in self._plans.items():
             if plan != before.get(name):
                 self._poll(name, self._loop.now())
         self._report()
 
-    def _resume_bindings(self) -> None:
-        carried, self._carried_bindings = self._carried_bindings, {}
-        for name, plan in self._plans.items():
-            for condition in plan.conditions:
-                known = carried.get(identify_condition(name, plan, condition))
-                if known and isinstance(condition, NetworkCondition) and plan.places is not track_checks.NO_PLACES:
-                    self._bindings[CheckKey(name, condition)] = known
-
     def _load_checks(self) -> None:
-        """Run each network check at the address on which its application listens."""
-        keys = [
-            CheckKey(name, condition, self._bindings.get(CheckKey(name, condition), binding.Binding()).address)
+        """Run each network check at the address on which its application listens, and forget the former ones."""
+        subjects = [
+            ConditionKey(name, condition)
             for name, plan in self._plans.items()
             for condition in plan.conditions
             if isinstance(condition, NetworkCondition)
         ]
-        self._bindings = {key.subject: self._bindings[key.subject] for key in keys if key.subject in self._bindings}
-        subjects = {key.subject for key in keys}
-        self._only_at_vip &= subjects
+        self._bindings = {key: known for key in subjects if (known := self._find_binding(key))}
+        self._carried_bindings = {}
+        self._only_at_vip.intersection_update(subjects)
         self._slowness.keep_only(subjects)
+        keys = [key._replace(address=self._bindings.get(key, binding.Binding()).address) for key in subjects]
         keys += [key._replace(waits_longer=True) for key in keys if key.subject in self._slowness.pages]
         self._rests.end_all()
         self._runner.load({key: (key.condition.schedule, key.check) for key in keys}, lambda _key: None)
+
+    def _find_binding(self, key: ConditionKey) -> binding.Binding | None:
+        """Return what this process knows of where an application listens, or else what the previous one knew."""
+        if key in self._bindings or self._plans[key.service].places is track_checks.NO_PLACES:
+            return self._bindings.get(key)
+        return self._carried_bindings.get(self._identify(key))
+
+    def _identify(self, key: ConditionKey) -> str:
+        return identify_condition(key.service, self._plans[key.service], key.condition)
 
     def status(self) -> dict[str, object]:
         """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
@@ -194,7 +192,7 @@ class Tracker:
         yield from certificates_io.list_problems(seen, (), lambda _check, _keyword: "the tracked application")
 
     def on_quorums(self, message: messages.Quorums) -> None:
-        """Take the checker's answer."""
+        """Count the checker's answer for each condition that waits for these quorums."""
         for name, condition in list(self._unanswered):
             if isinstance(condition, QuorumCondition) and set(condition.services) <= set(message.up):
                 up = all(message.up[service] for service in condition.services)
@@ -220,99 +218,105 @@ class Tracker:
         return {key.service for key in self._only_at_vip}
 
     def _poll(self, name: str, now: float) -> None:
+        """Ask for the units and quorums of a check, and look at the ports of its conditions that rest."""
         plan = self._plans.get(name)
         if plan is None:
             return
         polled = [each for each in plan.conditions if not isinstance(each, NetworkCondition) or plan.find_pause(each)]
-        if not polled:
-            return
-        self._loop.wake(("poll", name), now + plan.interval, functools.partial(self._poll, name))
+        if polled:
+            self._loop.wake(("poll", name), now + plan.interval, functools.partial(self._poll, name))
         for condition in polled:
-            if isinstance(condition, NetworkCondition):
-                if self._rests.look(CheckKey(name, condition), now):
-                    self._verdicts.record_rest(name, condition, now)
-                continue
-            if (name, condition) in self._unanswered:
-                unit = isinstance(condition, UnitCondition)
-                text = (
-                    f"no response from systemd {self._units.error}".strip() if unit else "no response from the checker"
-                )
-                self._verdicts.record_silence(name, condition, text, now)
-                self._report()
-            self._unanswered.add((name, condition))
-            if isinstance(condition, UnitCondition):
-                self._units.ask(condition.label, functools.partial(self._on_unit_state, name, condition))
-            else:
-                self._send(messages.AskQuorums(condition.services))
+            if not isinstance(condition, NetworkCondition):
+                self._ask(name, condition, now)
+            elif self._rests.look(ConditionKey(name, condition), now):
+                self._verdicts.record_rest(name, condition, now)
+
+    def _ask(self, name: str, condition: UnitCondition | QuorumCondition, now: float) -> None:
+        """Ask systemd or the checker about a condition. Note it if the last question is still unanswered."""
+        if (name, condition) in self._unanswered:
+            asked = f"systemd {self._units.error}".strip() if isinstance(condition, UnitCondition) else "the checker"
+            self._verdicts.record_silence(name, condition, f"no response from {asked}", now)
+            self._report()
+        self._unanswered.add((name, condition))
+        if isinstance(condition, UnitCondition):
+            self._units.ask(condition.label, functools.partial(self._on_unit_state, name, condition))
+        else:
+            self._send(messages.AskQuorums(condition.services))
 
     def _on_unit_state(self, name: str, condition: UnitCondition, state: str) -> None:
         if (name, condition) in self._unanswered:  # answers that arrive together after a delay count once
             runs, unchecked = state in RUNNING_STATES, state in UNUSABLE_STATES
             self._record(name, condition, state, success=runs, unchecked=unchecked, is_refusal=not runs)
 
-    def _on_attempt(self, key: CheckKey, state: State, attempted: Outcome) -> None:
-        if attempted.ok and not (state.up and state.has_run):  # with several urls, a success needs all of them
+    def _on_attempt(self, key: ConditionKey, state: State, attempted: Outcome) -> None:
+        """Count an attempt of a network check, and let the check rest if the application has responded."""
+        name, condition, tasks = key.service, key.condition, self._runner.context.tasks
+        awaits_more_urls = attempted.ok and not (state.up and state.has_run)
+        if awaits_more_urls:
             return
         if key.waits_longer:
-            last = self._runner.context.tasks[key].last
-            self._verdicts.record_late(key.service, key.condition, attempted, last.duration if last else 0.0)
+            last = tasks[key].last
+            self._verdicts.record_late(name, condition, attempted, last.duration if last else 0.0)
             self._report()
             return
         outcome = self._follow_binding(key, attempted)
         has_responses = self._follow_slowness(key.subject, outcome)
-        if outcome is not None and outcome.kind is FailureKind.REFUSED and isinstance(key.check, UpstreamCheck):
+        if outcome is None:
+            return
+        is_refusal, is_of_attempt = outcome.kind is FailureKind.REFUSED, outcome is attempted
+        if is_refusal and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
-            self._record(key.service, key.condition, "not asked, because the port is closed", success=True)
-        elif outcome is not None:
-            self._record(
-                key.service,
-                key.condition,
-                _add_address(key, outcome) if outcome is attempted else outcome.text,
-                success=outcome.ok,
-                unchecked=key.condition.has_query and not outcome.ok and outcome.kind is not FailureKind.REPLICA,
-                says_replica=self._plans[key.service].replica_signs.match(outcome),
-                is_refusal=outcome.kind is FailureKind.REFUSED,
-                role=key.condition.read_role(outcome.kind),
-                outcome=outcome,
-                has_responses=has_responses,
-            )
-            if outcome is attempted and (outcome.ok or outcome.kind is FailureKind.BAD_RESPONSE):
-                pause = self._verdicts.find_pause(key.service, key.condition, self._loop.now())
-                self._rests.begin(key.subject, self._runner.context.tasks[key], pause)
+            self._record(name, condition, "not asked, because the port is closed", success=True)
+            return
+        self._record(
+            name,
+            condition,
+            _add_address(key, outcome) if is_of_attempt else outcome.text,
+            success=outcome.ok,
+            unchecked=condition.has_query and not outcome.ok and outcome.kind is not FailureKind.REPLICA,
+            says_replica=self._plans[name].replica_signs.match(outcome),
+            is_refusal=is_refusal,
+            role=condition.read_role(outcome.kind),
+            outcome=outcome,
+            has_responses=has_responses,
+        )
+        has_responded = is_of_attempt and (outcome.ok or outcome.kind is FailureKind.BAD_RESPONSE)
+        if has_responded:
+            self._rests.begin(key.subject, tasks[key], self._verdicts.find_pause(name, condition, self._loop.now()))
 
-    def _follow_slowness(self, key: CheckKey, outcome: Outcome | None) -> bool:
+    def _follow_slowness(self, key: ConditionKey, outcome: Outcome | None) -> bool:
         """Begin or end the request that waits longer. During a hold, return whether clients still get responses."""
         plan, was_slow = self._plans[key.service], key in self._slowness.pages
         is_timeout = outcome is not None and not outcome.ok and outcome.kind in TIMEOUTS
         if is_timeout:
             self._slowness.on_timeout(key, plan, key.condition)
         else:
-            self._slowness.on_result(key)
+            self._slowness.forget(key)
         if was_slow != (key in self._slowness.pages):
             self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
-        is_asked = is_timeout and key.service in self._holds.current
-        return is_asked and self._slowness.has_responses(key, plan, key.condition, self._loop.now())
+        is_timeout_in_hold = is_timeout and key.service in self._holds.current
+        return is_timeout_in_hold and self._slowness.has_responses(key, plan, key.condition, self._loop.now())
 
-    def _follow_binding(self, key: CheckKey, outcome: Outcome) -> Outcome | None:
-        """Return the outcome that counts. If the kernel does not list its sockets, that is the attempt's own."""
+    def _follow_binding(self, key: ConditionKey, outcome: Outcome) -> Outcome | None:
+        """Follow the application to the address on which it listens, and return the outcome that counts, if any."""
         before, places = self._bindings.get(key.subject, binding.Binding()), self._plans[key.service].places
         self._only_at_vip.discard(key.subject)
-        if places is track_checks.NO_PLACES or not binding.needs_host(before, outcome):
+        if places is track_checks.NO_PLACES or not binding.needs_sockets(before, outcome):
             return outcome
         try:
             is_udp = isinstance(key.condition.check, get_args(DatagramCheck))
             bound = {one.address for one in list_listeners(key.condition.port, is_udp=is_udp)}
-            host = binding.Host(key.condition.port, bound, list_addresses() if bound else {})
-        except OSError:
+            sockets = binding.Sockets(key.condition.port, bound, list_addresses() if bound else {})
+        except OSError:  # the kernel does not list its sockets
             return outcome
         if bound and bound.issubset(places.vips):
             self._only_at_vip.add(key.subject)
-        self._bindings[key.subject], counted = binding.follow(before, outcome, places, host, self._loop.now())
+        self._bindings[key.subject], counted = binding.follow(before, outcome, places, sockets, self._loop.now())
         if self._bindings[key.subject].address != key.address:
             self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
         return counted
 
-    def _on_postponed(self, key: CheckKey, error: OSError) -> None:
+    def _on_postponed(self, key: ConditionKey, error: OSError) -> None:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
@@ -337,34 +341,28 @@ class Tracker:
             self._report()
 
     def _send_report(self) -> None:
-        texts = {name: self._verdicts.describe(name) for name in self._plans}
-        unchecked, standbys = self._verdicts.list_unchecked(), self._verdicts.list_standbys()
-        failing_open = frozenset(name for name, up in self._without_floor.verdicts.items() if not up)
-        verdicts, fitness = dict(self._verdicts.verdicts), self._verdicts.list_fitness()
-        held = self._follow_holds()
+        """Send the verdicts to the parent if anything in them has changed, and store them for the next process."""
         report = messages.TrackedChecks(
-            verdicts,
-            texts,
-            unchecked,
-            standbys,
-            failing_open,
-            fitness,
-            self._verdicts.list_roles(),
+            verdicts=dict(self._verdicts.verdicts),
+            texts={name: self._verdicts.describe(name) for name in self._plans},
+            unchecked=self._verdicts.list_unchecked(),
+            standbys=self._verdicts.list_standbys(),
+            failing_open=frozenset(name for name, up in self._without_floor.verdicts.items() if not up),
+            fitness=self._verdicts.list_fitness(),
+            roles=self._verdicts.list_roles(),
             symptoms=self._verdicts.list_symptoms(self._list_bound_to_vip()),
-            held=held,
+            held=self._follow_holds(),
             remedies=self._verdicts.list_remedies(),
         )
-        if report != self._reported:
-            self._send(report)
-            if self._reported is None or report.verdicts != self._reported.verdicts:
-                self._send(messages.States({name: "up" if up else "down" for name, up in report.verdicts.items()}))
-                for name, up in report.verdicts.items():
-                    self._memory.keep(name, up)
-            for name, up in self._without_floor.verdicts.items():
-                self._memory.keep(name + WITHOUT_FLOOR, up)
-            self._keep_histories()
-            self._memory.save()
-            self._reported = report
+        if report == self._reported:
+            return
+        self._send(report)
+        if self._reported is None or report.verdicts != self._reported.verdicts:
+            self._send(messages.States({name: "up" if up else "down" for name, up in report.verdicts.items()}))
+            for name, up in report.verdicts.items():
+                self._memory.keep(name, up)
+        self._save_histories()
+        self._reported = report
 
     def _follow_holds(self) -> frozenset[str]:
         """Bring the holds up to date, and return the failing checks that keep the VIP by theirs."""
@@ -375,14 +373,13 @@ class Tracker:
         self._memory.save()
         return frozenset(name for name, each in self._holds.current.items() if self._verdicts.is_held(name, each))
 
-    def _keep_histories(self) -> None:
-        """Without them, a new process would take a host for healthy that has only just failed."""
+    def _save_histories(self) -> None:
+        """Store what is behind the verdicts, or a new process would take a host for healthy that has just failed."""
+        for name, up in self._without_floor.verdicts.items():
+            self._memory.keep(name + WITHOUT_FLOOR, up)
         self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
-        bindings = {
-            identify_condition(key.service, self._plans[key.service], key.condition): known[:3]
-            for key, known in self._bindings.items()
-        }
-        self._memory.keep(BINDINGS, bindings)
+        self._memory.keep(BINDINGS, {self._identify(key): known.dump() for key, known in self._bindings.items()})
+        self._memory.save()
 
 
 def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
@@ -390,7 +387,7 @@ def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
 
 
 def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, track_checks.TrackCheck]:
-    """The checks that have a quorum_of, with only that condition."""
+    """Return the checks that have a quorum_of, with only that condition."""
     selected = {}
     for name, plan in plans.items():
         quorums = tuple(condition for condition in plan.conditions if isinstance(condition, QuorumCondition))
@@ -399,7 +396,7 @@ def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, t
     return selected
 
 
-def _add_address(key: CheckKey, outcome: Outcome) -> str:
+def _add_address(key: ConditionKey, outcome: Outcome) -> str:
     """Return the outcome's text; for a failure also what was asked, which the file often does not show."""
     endpoint: Endpoint | None = getattr(key.condition.check, "endpoint", None)
     if outcome.ok or endpoint is None or outcome.kind is FailureKind.REPLICA:

@@ -69,10 +69,11 @@ class Rests:
         self._rests.clear()
 
     def _ask_now(self, task: Task[Any]) -> None:
-        """The application may have hung since the rest began, so the attempt ends when it would have without a rest."""
+        """Begin an attempt that ends when it would have without the rest, during which the application may have hung."""
         _move_attempt(task, 0.0)
         last = task.last
-        if last is not None and not isinstance(task.check, TcpCheck) and not trusts_silence(task.check):
+        awaits_response = not isinstance(task.check, TcpCheck) and not trusts_silence(task.check)
+        if last is not None and awaits_response:
             deadline = last.at + task.schedule.delay_loop + task.check.endpoint.timeout
             if deadline > self._loop.now() + task.schedule.delay_loop:  # or this process has stalled
                 self._loop.wake(("overdue", task), deadline, functools.partial(_give_up, task, last.at))
@@ -84,8 +85,9 @@ def _move_attempt(task: Task[Any], due: float) -> None:
 
 
 def _give_up(task: Task[Any], answered_at: float, now: float) -> None:
-    is_retired = task not in task.siblings
-    if not is_retired and task.started is not None and task.last is not None and task.last.at == answered_at:
+    """Fail the running attempt of a check that has had no result since `answered_at`."""
+    is_retired, is_unanswered = task not in task.siblings, task.last is not None and task.last.at == answered_at
+    if is_unanswered and not is_retired and task.started is not None:
         text = f"silence within {now - task.started:.1f} s"
         task.abandon()
         task.end(Outcome(False, text, kind=FailureKind.SILENT))

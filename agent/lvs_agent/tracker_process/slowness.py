@@ -34,8 +34,8 @@ class Slowness:
         if plan.is_of_health and isinstance(condition.check, HttpCheck):
             self.pages.add(key)
 
-    def on_result(self, key: Hashable) -> None:
-        """Note that an attempt has ended in time."""
+    def forget(self, key: Hashable) -> None:
+        """Forget a condition, because an attempt has ended in time or it has left the file."""
         self.pages.discard(key)
         self._responses.pop(key, None)
 
@@ -50,4 +50,4 @@ class Slowness:
     def keep_only(self, keys: Collection[Hashable]) -> None:
         """Forget the conditions that have left the file."""
         for key in (self.pages | self._responses.keys()).difference(keys):
-            self.on_result(key)
+            self.forget(key)

@@ -94,6 +94,7 @@ class Units:
             self._examine(unit, [answer])
 
     def _examine(self, unit: str, answers: list[Callable[[str], None]]) -> None:
+        """Put the questions of daemons.py to systemd one after another, and give the resulting state to `answers`."""
         self._pending[unit] = self._loop.now(), answers
         questions, signals = daemons.examine(unit, self._seen.has), self._signals
         was_watched: dict[str, bool] = {}
