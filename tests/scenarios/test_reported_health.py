@@ -8,7 +8,7 @@ import itertools
 
 import pytest
 
-from lvs_agent.checker_process import lost_rules_io
+from lvs_agent.checker_process import host_settings_io
 from lvs_agent.checker_process.examiner import Examiner
 from lvs_agent.dns_pool.records import Record, Response
 from lvs_agent.peers.ability import Health
@@ -114,7 +114,7 @@ def test_lost_rules_are_reported(start, table):
 @pytest.mark.parametrize(("code", "broken"), [("conntrack", "DR"), ("answers-blocked", "NAT")])
 def test_lost_settings_of_the_firewall_break_one_method(start, monkeypatch, method, code, broken):
     cluster, d1, _d2 = start(files.service(80, [R1], method=method))
-    monkeypatch.setattr(lost_rules_io, "list_lost_settings", lambda _document: [make_finding(code, "", "")])
+    monkeypatch.setattr(host_settings_io, "list_lost_settings", lambda _document: [make_finding(code, "", "")])
     cluster.run(7)
     assert d1.reports == [Health.REFUSED] * (method == broken)
 

@@ -12,11 +12,7 @@ from __future__ import annotations
 import logging
 import select
 from collections.abc import Iterable, Mapping
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-    NamedTuple,
-)
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure

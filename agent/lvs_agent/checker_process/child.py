@@ -10,10 +10,7 @@ import logging
 import os
 from collections.abc import Iterable, Mapping
 from functools import partial
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-)
+from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
@@ -34,7 +31,7 @@ from .commands import Commands
 from .examiner import Examiner
 from .group_marks_io import GroupMarks
 from .host_io import Host
-from .host_settings_io import find_blocked_servers, list_lost_settings, list_stuck_clients
+from .host_settings_io import find_blocked_servers, list_lost_settings, list_missing_rules, list_stuck_clients
 from .inheritance import Inheritance
 from .ledger_keeper import LedgerKeeper
 from .local_node import LocalNode, drop_remote_servers
@@ -43,9 +40,7 @@ from .log_names import NameFilter
 from .lvs_timeouts import LvsTimeouts
 from .notices import list_left_out
 from .problems import list_certificate_problems, list_problems
-from .quorums import report_quorums
 from .resets_io import Resets
-from .service_rules_io import list_missing_rules
 from .tunnel_entries_io import TunnelEntries
 from .udp_flows_io import UdpFlows
 from .watches import Watches
@@ -195,9 +190,7 @@ def run(
             messages.VrrpStates: lambda message: checker.settings.on_vrrp_states(message.states),
             messages.AskSettled: examiner.answer_settled,
             messages.Examine: examiner.examine,
-            messages.AskQuorums: lambda message: channel.send(
-                report_quorums(message.services, checker.plan.services, checker.states)
-            ),
+            messages.AskQuorums: lambda message: channel.send(checker.pools.report_quorums(message.services)),
             messages.BfdStates: lambda message: checker.runner.set_bfd_states(message.states),
         },
         first={messages.Journal, messages.OwnPrimaries, messages.VrrpStates},

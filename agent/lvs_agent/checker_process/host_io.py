@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Callable
 from ..dns_pool.helper_io import Lookups
 from ..ipc import memory_io
 from ..ipvs.netlink_io import Ipvs, load_module
+from .host_settings_io import find_lost_rules
 from .local_node import Kernel
 from .local_node_io import KERNEL
-from .lost_rules_io import find_lost_rules
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

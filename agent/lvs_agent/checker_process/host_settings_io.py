@@ -6,6 +6,7 @@ they go on succeeding. The role's files say what this host needs; `lvs-agent doc
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,7 +17,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import forwardi
 from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
 
 from ..ipvs.table import Forward
+from ..plan.checks import service_name
 from ..problem import Finding, make_finding
+from ..system.namespaces_io import inside
 from ..system.nftables_io import INET, lacks_rules
 
 if TYPE_CHECKING:
@@ -25,6 +28,8 @@ if TYPE_CHECKING:
     from ..plan.checks import Service
     from ..pool.state import State
 
+_CONNTRACK = Path("/proc/sys/net/ipv4/vs/conntrack")
+_RUN_SITE = "run lvs.cluster.site; see lvs-agent doctor"
 _UNTRACKED = "lvs_untracked"
 _LOADING_FILES = (f"{paths.SETTINGS_FOLDER}/{_UNTRACKED}.nft", f"{paths.SETTINGS_FOLDER}/firewall-director")
 """The table's rules and the script that loads them. The loss of one of them may be the cause."""
@@ -37,10 +42,61 @@ _SYSCTLS = {
 """The code of the problem, its effect, and the file that switches the sysctl on."""
 
 
+def find_lost_rules(document: model.Document, services: Iterable[Service]) -> frozenset[str]:
+    """Return the services that pass their checks and serve no client, because this host has lost a rule or a sysctl.
+
+    The marks of nftables_ipvs do not count: each member of a group serves without them. A master that reported such a
+    service as failed could yield to a director on which it does fail.
+    """
+    codes = {finding.code for finding in (*list_missing_rules(document), *list_lost_settings(document))}
+    if not codes:
+        return frozenset()
+    return frozenset(service.name for service in services if _is_broken(service, codes))
+
+
+def _is_broken(service: Service, codes: set[str]) -> bool:
+    if service.block.snat and "snat-missing" in codes:
+        return True
+    if service.block.ports and "mark-not-set" in codes:
+        return True
+    methods = {service.destinations[key].forward for key in service.real_servers}
+    if Forward.MASQ not in methods:
+        return "conntrack" in codes
+    return len(methods) == 1 and "answers-blocked" in codes
+
+
+def list_missing_rules(document: model.Document) -> list[Finding]:
+    """List each service whose table for `snat` or `ports` the kernel lacks. What cannot be read is no problem."""
+    if any(server.snat or server.ports for server in document.virtual_servers):
+        with contextlib.suppress(OSError), inside(document.net_namespace_ipvs):
+            return list(_check_rules(document))
+    return []
+
+
+def _check_rules(document: model.Document) -> Iterator[Finding]:
+    marked = [server for server in document.virtual_servers if server.ports]
+    if marked and lacks_rules(INET, "lvs_ports", 1):
+        for server in marked:
+            name, ports = service_name(server), f"the {server.ports_protocol} ports of {server.ports_address}"
+            yield make_finding("mark-not-set", name, f"{name}: no rule sets the mark for {ports}", _RUN_SITE)
+    translated = [server for server in document.virtual_servers if server.snat]
+    if not translated:
+        return
+    cause = "nftables has no rule in lvs_snat" if lacks_rules(INET, "lvs_snat", 1) else _check_tracking()
+    if cause:
+        for server in translated:
+            name, source = service_name(server), server.snat_address or "this director's address"
+            yield make_finding("snat-missing", name, f"{name}: snat to {source} does not work: {cause}", _RUN_SITE)
+
+
+def _check_tracking() -> str:
+    return "net.ipv4.vs.conntrack is 0" if read_text(_CONNTRACK) == "0" else ""
+
+
 def list_lost_settings(
     document: model.Document, root: Path = Path("/"), services: Iterable[Service] = ()
 ) -> Iterator[Finding]:
-    """The problems of this host. The role sets nothing in another network namespace."""
+    """List the lost sysctls, and the lost rule for DR and TUN. The role sets nothing in another network namespace."""
     if document.net_namespace or document.net_namespace_ipvs:
         return
     lost = set()

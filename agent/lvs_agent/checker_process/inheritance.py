@@ -10,10 +10,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
-from typing import (
-    Any,
-    NamedTuple,
-)
+from typing import Any, NamedTuple
 
 from ..ipvs.table import ServiceKey
 from ..pool.errors import Errors

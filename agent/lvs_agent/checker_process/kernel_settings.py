@@ -6,10 +6,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Mapping
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-)
+from typing import TYPE_CHECKING, Callable
 
 from .local_node import Kernel, LocalNode, is_local_node
 from .lvs_timeouts import LvsTimeouts

@@ -6,10 +6,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Iterable, Mapping, Sequence
-from typing import (
-    TYPE_CHECKING,
-    Callable,
-)
+from typing import TYPE_CHECKING, Callable
 
 from ..ipc import messages
 from ..plan import checks as plan_checks
@@ -171,6 +168,13 @@ class Pools:
         if self.states[name] != before:
             self.unsaved.add(name)
         return bool(effects) or service.pool.has_one_primary
+
+    def report_quorums(self, names: Sequence[str]) -> messages.Quorums:
+        """Answer `quorum_of`. Serving backup servers count, or the instance would give up the VIP that they serve."""
+        states, services = {name: self.states[name] for name in names if name in self.states}, self.plan.services
+        up = {name: name in states and (states[name].quorum_up or states[name].backup_in) for name in names}
+        failing_open = (name for name in states if pool_state.is_failing_open(services[name].pool, states[name]))
+        return messages.Quorums(up, frozenset(failing_open))
 
     def begin_slow_starts(self, is_restored: IsRestored) -> None:
         """Begin the slow start of servers that serve again after a drain."""

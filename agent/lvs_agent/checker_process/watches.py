@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The one observer of the servers: it times each look, gives what it reads to the rules, and acts on their results.
 
-The rules are in observations.py, path_watch.py, pile_watch.py and pause_watch.py. The looks have different intervals
+The rules are in observations.py, counted.py, path_watch.py and pile_watch.py. The looks have different intervals
 because their costs differ. The kernel's counters are cheap, and say which servers are worth a closer look. Only then is
 its list of connections read, once for all rules. A backup schedules no connections, so it sees no new ones.
 """
@@ -23,10 +23,9 @@ from ..ipvs.connections import MAX_QUICK_LINES
 from ..measure import clients
 from ..plan.checks import FALLBACK_SCHEDULERS, destination_in
 from ..pool.errors import Errors, follow_errors
-from .counted import Counted, count_clients
+from .counted import Counted, count_clients, end_odd_pauses
 from .observations import is_hurt_by_false_alarms, may_be_reset, read_servers
 from .path_watch import PathWatch
-from .pause_watch import end_odd_pauses
 from .pile_watch import PileWatch
 
 if TYPE_CHECKING:

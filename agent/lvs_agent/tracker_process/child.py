@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS, list_lone_units
@@ -28,12 +27,12 @@ from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
 from ..throttle import Throttle
-from ..vrrp.fitness import Fitness, Grade, dump_grade, load_grade
+from ..vrrp.fitness import Fitness, dump_grade
 from . import binding, hold
 from .rests import Rests
 from .slowness import LATE_TIMEOUT, Slowness
 from .units_io import Units
-from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition
+from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition, parse_grades, select_quorums
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -115,7 +114,7 @@ class Tracker:
         """carried: the verdicts that the previous process last reported to its parent. Its memory may be newer."""
         self._memory = memory or Memory()
         self._loop, self._send = loop, send
-        grades = self._memory.take(GRADES, functools.partial(_parse_grades, loop.now()))
+        grades = self._memory.take(GRADES, functools.partial(parse_grades, loop.now()))
         self._carried_bindings = self._memory.take(BINDINGS, binding.parse_bindings) or {}
         self._holds = hold.Holds(self._memory.take(HOLDS, hold.parse_holds) or {}, loop.now())
         recalled = self._memory.recall(bool)
@@ -141,7 +140,7 @@ class Tracker:
         """Run the checks that the document tracks."""
         before, self._plans = self._plans, track_checks.plan(document)
         self._verdicts.configure(self._plans, self._loop.now())
-        self._without_floor.configure(_select_quorums(self._plans), self._loop.now())
+        self._without_floor.configure(select_quorums(self._plans), self._loop.now())
         for name in before.keys() - self._plans.keys():
             self._memory.forget(name)
             self._memory.forget(name + WITHOUT_FLOOR)
@@ -380,20 +379,6 @@ class Tracker:
         self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
         self._memory.keep(BINDINGS, {self._identify(key): known.dump() for key, known in self._bindings.items()})
         self._memory.save()
-
-
-def _parse_grades(now: float, value: Any) -> dict[str, Grade]:
-    return {key: load_grade(record, now) for key, record in value.items()}
-
-
-def _select_quorums(plans: Mapping[str, track_checks.TrackCheck]) -> dict[str, track_checks.TrackCheck]:
-    """Return the checks that have a quorum_of, with only that condition."""
-    selected = {}
-    for name, plan in plans.items():
-        quorums = tuple(condition for condition in plan.conditions if isinstance(condition, QuorumCondition))
-        if quorums:
-            selected[name] = replace(plan, conditions=quorums, init_fail=False)
-    return selected
 
 
 def _add_address(key: ConditionKey, outcome: Outcome) -> str:

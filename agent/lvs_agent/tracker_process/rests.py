@@ -69,7 +69,7 @@ class Rests:
         self._rests.clear()
 
     def _ask_now(self, task: Task[Any]) -> None:
-        """Begin an attempt that ends when it would have without the rest, during which the application may have hung."""
+        """Begin an attempt that ends when it would have without the rest: the application may have hung meanwhile."""
         _move_attempt(task, 0.0)
         last = task.last
         awaits_response = not isinstance(task.check, TcpCheck) and not trusts_silence(task.check)

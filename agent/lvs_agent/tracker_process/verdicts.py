@@ -6,15 +6,16 @@ from __future__ import annotations
 
 import math
 from collections.abc import Container, Mapping
-from typing import TYPE_CHECKING, NamedTuple
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..checks.outcome import Outcome
 from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
-from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition
+from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition, QuorumCondition
 from ..primary_evidence import Lineage, Role, TrackedRole
 from ..vrrp import track
-from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt
+from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt, load_grade
 from .hold import Failures, Hold
 
 if TYPE_CHECKING:
@@ -338,6 +339,21 @@ class Verdicts:
 def identify_condition(name: str, plan: TrackCheck, condition: Condition) -> str:
     """Return what the next process knows a condition by."""
     return f"{name} {plan.conditions.index(condition)} {condition.label}"
+
+
+def parse_grades(now: float, value: Any) -> dict[str, Grade]:
+    """Read the grades of the previous process from their JSON."""
+    return {key: load_grade(record, now) for key, record in value.items()}
+
+
+def select_quorums(plans: Mapping[str, TrackCheck]) -> dict[str, TrackCheck]:
+    """Return the checks that have a quorum_of, with only that condition."""
+    selected = {}
+    for name, plan in plans.items():
+        quorums = tuple(condition for condition in plan.conditions if isinstance(condition, QuorumCondition))
+        if quorums:
+            selected[name] = replace(plan, conditions=quorums, init_fail=False)
+    return selected
 
 
 def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, ...]]:

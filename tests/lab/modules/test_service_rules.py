@@ -22,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.host.settings import K
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import firewall_needs
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
-from lvs_agent.checker_process import host_settings_io, service_rules_io
+from lvs_agent.checker_process import host_settings_io
 
 pytestmark = pytest.mark.netns
 
@@ -124,12 +124,12 @@ def test_snat_needs_the_sysctl_and_the_program():
 )
 def test_the_agent_sees_missing_tables(damage, conntrack, codes, tmp_path, monkeypatch):
     (tmp_path / "conntrack").write_text(f"{conntrack}\n")  # this kernel has no ip_vs
-    monkeypatch.setattr(service_rules_io, "_CONNTRACK", tmp_path / "conntrack")
+    monkeypatch.setattr(host_settings_io, "_CONNTRACK", tmp_path / "conntrack")
     install(TEXT)
     nft(f"{damage}\n")
-    assert [one.code for one in service_rules_io.list_missing_rules(conf.read(TEXT, "k.conf").document)] == codes
+    assert [one.code for one in host_settings_io.list_missing_rules(conf.read(TEXT, "k.conf").document)] == codes
     plain = conf.read(service("192.0.2.80 80", "protocol TCP"), "k.conf").document
-    assert service_rules_io.list_missing_rules(plain) == []
+    assert host_settings_io.list_missing_rules(plain) == []
 
 
 def test_a_play_sees_that_a_table_was_flushed():
