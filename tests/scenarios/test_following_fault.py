@@ -48,8 +48,13 @@ def fail_over(site, master, backup):
 
 @pytest.mark.parametrize(
     ("responses", "options"),
-    [(MOSTLY_ERRORS, {"count": 3}), (SLOW, {"link": False}), ((HANGS, PASSES) * 3 + SLOW * 4, {})],
-    ids=["errors", "slow", "at first half slow"],
+    [
+        (MOSTLY_ERRORS, {"count": 3}),
+        (MOSTLY_ERRORS * 2 + SHEDDING * 16 + MOSTLY_ERRORS, {}),
+        (SLOW, {"link": False}),
+        ((HANGS, PASSES) * 3 + SLOW * 4, {}),
+    ],
+    ids=["errors", "25 errors in a row", "slow", "at first half slow"],
 )
 def test_overload_moves_the_vip_once_and_is_critical(overload, responses, options):
     with start(**options) as (site, _master, backup, *_others):

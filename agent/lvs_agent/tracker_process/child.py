@@ -280,8 +280,13 @@ class Tracker:
             has_responses=has_responses,
         )
         has_responded = is_of_attempt and (outcome.ok or outcome.kind is FailureKind.BAD_RESPONSE)
-        if has_responded:
+        if has_responded and (outcome.ok or not self._counts_errors(name)):
             self._rests.begin(key.subject, tasks[key], self._verdicts.find_pause(name, condition, self._loop.now()))
+
+    def _counts_errors(self, name: str) -> bool:
+        """Return whether a run of errors would now move the VIP again. With rests, an overload would often give one."""
+        own = self._holds.current.get(name)
+        return own is not None and not own.bears_only_errors and self._verdicts.is_held(name, own)
 
     def _follow_slowness(self, key: ConditionKey, outcome: Outcome | None) -> bool:
         """Begin or end the request that waits longer. During a hold, return whether clients still get responses."""

@@ -81,6 +81,11 @@ class Hold(NamedTuple):
     """This host has lately failed as master, or its backups cannot test their application. They are then no better."""
     failed_promptly: bool = False
 
+    @property
+    def bears_only_errors(self) -> bool:
+        """Whether no run of errors ends it. An application that sheds load may reject each check."""
+        return self.is_second_try and self.failed_promptly
+
     def is_prompt(self, failures: Failures) -> bool:
         """Return whether these failures began with the takeover."""
         return failures.spell >= _NO_ACCIDENT and failures.spell_since <= self.taken_at + ONSET_TIME
@@ -89,8 +94,8 @@ class Hold(NamedTuple):
         """Return whether the VIP stays although a condition has these failures."""
         if failures.shows_hang:
             return False
-        if failures.shows_only_errors:  # an application that sheds load may reject each check
-            return self.is_second_try and self.failed_promptly
+        if failures.shows_only_errors:
+            return self.bears_only_errors
         return self.failed_promptly or self.is_second_try
 
 
