@@ -124,12 +124,17 @@ class RecordError(Exception):
 
 
 def merge_owners(owners: Mapping[str, Desired]) -> Desired:
-    """The settings of all owners together. Raises ConflictError."""
+    """The settings of all owners together. Raises ConflictError.
+
+    Owners may differ in rp_filter: its loose mode, 2, also serves one that has switched the filter off.
+    """
     union: dict[Setting, str] = {}
     by: dict[Setting, str] = {}
     for owner, desired in sorted(owners.items()):
         for setting, value in desired.items():
-            if union.setdefault(setting, value) != value:
+            if setting.name.endswith(".rp_filter"):
+                union[setting] = max(value, union.get(setting, value))
+            elif union.setdefault(setting, value) != value:
                 raise ConflictError(f"{setting.name}: {by[setting]} wants {union[setting]!r}, {owner} wants {value!r}")
             by.setdefault(setting, owner)
     return union

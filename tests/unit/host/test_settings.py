@@ -142,6 +142,17 @@ def test_a_run_that_ended_half_way_is_put_back_from_its_record():
     assert facts == BARE
 
 
+def test_two_clusters_change_the_filter_of_their_tunnel_one_after_the_other():
+    of_all, of_tunnel = (Setting(Kind.SYSCTL, f"net.ipv4.conf.{link}.rp_filter") for link in ("all", "tunl0"))
+    off, loose = {of_all: "0", of_tunnel: "0"}, {of_tunnel: "2"}
+    record, facts, filters = Record(), {of_all: "1", of_tunnel: "1"}, []
+    for owner, desired in (("mail", off), ("web", off), ("web", loose), ("mail", loose)):
+        planned, facts = play(record, facts, owner, desired)
+        record = planned.after
+        filters.append((facts[of_all], facts[of_tunnel]))
+    assert filters == [("0", "0"), ("0", "0"), ("0", "2"), ("1", "2")]
+
+
 def test_owners_that_disagree_are_named():
     first, facts = play(Record(), BARE, "web", WEB)
     with pytest.raises(ConflictError, match=r"arp_ignore: router wants '8', web wants '1'"):
