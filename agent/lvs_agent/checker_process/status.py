@@ -86,7 +86,7 @@ def report(
             decide,
             loads,
             histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
-            standbys=_list_standbys(service, failures),
+            replicas=_list_replicas(service, failures),
             is_suspended=service.name in suspended,
             dns_pool=dns_pools.get(service.name),
         )
@@ -101,15 +101,15 @@ def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> 
     return [signatures.get(target, UNSIGNED).add_to(row) for target, row in zip(weights, rows)]
 
 
-def _list_standbys(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:
+def _list_replicas(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:
     """Return the servers that are down only by the response of a standby. failures: by service and server."""
-    standbys, signs = set(), read_replica_signs(service.block)
+    replicas, signs = set(), read_replica_signs(service.block)
     if any(signs):
         for name in service.real_servers:
             attempts = failures.get((service.name, name))
             if attempts and all(last is not None and signs.match(last.outcome) for last in attempts):
-                standbys.add(name)
-    return standbys
+                replicas.add(name)
+    return replicas
 
 
 def _json(value: object) -> str:
@@ -124,7 +124,7 @@ def _service(
     loads: Loads,
     *,
     histories: Mapping[str, str],
-    standbys: Collection[str],
+    replicas: Collection[str],
     is_suspended: bool,
     dns_pool: DnsPool | None,
 ) -> str:
@@ -139,7 +139,7 @@ def _service(
             decision += f'"weight_as_master":{_json(as_master[key].weight)},'
         override = "" if server.override is None else f'"runtime_weight":{server.override},'
         backup = '"backup":true,' if server.backup else ""
-        standby = '"standby":true,' if key in standbys else ""
+        standby = '"standby":true,' if key in replicas else ""
         name = service.real_servers[str(key)].snmp_name
         label = f'"label":{_quoted(name)},' if name else ""
         servers.append(

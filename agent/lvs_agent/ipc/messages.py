@@ -189,14 +189,14 @@ class BfdStates(Fact):
 class TrackedChecks(Fact):
     """By vrrp_track_check: whether it is up, if that is known, and its last results as text.
 
-    unchecked: those that are down because a condition cannot be tested. standbys: those that are down because their
+    unchecked: those that are down because a condition cannot be tested. replicas: those that are down because their
     database is a standby. failing_open: those whose quorum_of holds only because of `floor`.
     """
 
     verdicts: Mapping[str, bool]
     texts: Mapping[str, str]
     unchecked: frozenset[str] = frozenset()
-    standbys: frozenset[str] = frozenset()
+    replicas: frozenset[str] = frozenset()
     failing_open: frozenset[str] = frozenset()
     fitness: Mapping[str, Fitness] = field(default_factory=dict)
     roles: Mapping[str, TrackedRole] = field(default_factory=dict)

@@ -350,7 +350,7 @@ class Tracker:
             verdicts=dict(self._verdicts.verdicts),
             texts={name: self._verdicts.describe(name) for name in self._plans},
             unchecked=self._verdicts.list_unchecked(),
-            standbys=self._verdicts.list_standbys(),
+            replicas=self._verdicts.list_replicas(),
             failing_open=frozenset(name for name, up in self._without_floor.verdicts.items() if not up),
             fitness=self._verdicts.list_fitness(),
             roles=self._verdicts.list_roles(),

@@ -281,7 +281,7 @@ class Verdicts:
         """Return what repairs each check whose last attempt has failed."""
         return {name: state.remedy for name, own in self._states.items() for state in own.values() if state.remedy}
 
-    def list_standbys(self) -> frozenset[str]:
+    def list_replicas(self) -> frozenset[str]:
         """Return the checks that are down only by the response of a replica: no_row_is_standby, standby_status."""
         return frozenset(name for name in self._plans if self._says_replica(name))
 

@@ -47,7 +47,7 @@ def list_standings(
     primary_role: PrimaryRole,
 ) -> messages.Standings:
     """Return the standings of all instances. members: those of each instance's sync group."""
-    standings, verdicts, standbys = {}, tracking.verdicts, tracking.list_standbys()
+    standings, verdicts, replicas = {}, tracking.verdicts, tracking.list_replicas()
     troubles: list[str] = []
     failing = {("check", name) for name in tracking.failing_open}
     without_role = {name for name, instance in routers.items() if _has_lost_role(instance)}
@@ -68,13 +68,13 @@ def list_standings(
             has_lost_role=not without_role.isdisjoint(members.get(name, (name,))),
         )
         troubles += _list_troubles(
-            instance, arbiter, primary_role, standbys.union(primary_role.list_replicas(instance))
+            instance, arbiter, primary_role, replicas.union(primary_role.list_replicas(instance))
         )
     return messages.Standings(standings, frozenset(failing), "; ".join([*dict.fromkeys(troubles)][:_NAMED_OBJECTS]))
 
 
 def _list_troubles(
-    instance: VirtualRouter, arbiter: Arbiter, primary_role: PrimaryRole, standbys: set[tuple[str, str]]
+    instance: VirtualRouter, arbiter: Arbiter, primary_role: PrimaryRole, replicas: set[tuple[str, str]]
 ) -> Iterator[str]:
     """List what speaks against this director as master. The link is not encrypted, so no URL keeps its query."""
     named = set()
@@ -83,7 +83,7 @@ def _list_troubles(
         if tracked["failing"]:
             named.add(f"{each.kind} {each.name}")
             result = f" ({URL_QUERY.sub('', tracked['last'])})" if tracked["last"] else ""
-            yield REPLICA_TEXT if (each.kind, each.name) in standbys else f"{each.kind} {each.name} fails{result}"
+            yield REPLICA_TEXT if (each.kind, each.name) in replicas else f"{each.kind} {each.name} fails{result}"
     yield from (str(cause) for cause in instance.causes if str(cause) not in named)
     for reason, text in arbiter.list_reasons(instance.plan.name).items():
         is_told = reason in (Reason.TRACKED_FAILS, Reason.READ_ONLY) and named

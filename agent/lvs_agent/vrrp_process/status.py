@@ -35,7 +35,7 @@ def report(routers: Routers) -> VrrpRouters:
                     *tracking.describe_left_out(name),
                 ],
                 now,
-                standby=_is_standby(routers, name, now),
+                standby=_is_replica(routers, name, now),
                 reasons=routers.arbiter.decide(name).reasons,
                 why=_explain_state(routers, name),
             )
@@ -67,15 +67,15 @@ def _explain_state(routers: Routers, name: str) -> str:
     return f"{line}; {obstacles}" if obstacles else line
 
 
-def _is_standby(routers: Routers, name: str, now: float) -> bool:
+def _is_replica(routers: Routers, name: str, now: float) -> bool:
     """Whether only a standby database keeps the router and its sync group in FAULT, while another host is master."""
     last = routers.overheard.get(name)
     if last is None or not last.has_master(now):
         return False
     members = [routers.routers[each] for each in routers.members.get(name, (name,))]
-    standbys = routers.tracking.list_standbys().union(*map(routers.primary_role.list_replicas, members))
+    replicas = routers.tracking.list_replicas().union(*map(routers.primary_role.list_replicas, members))
     causes = {cause for each in members for cause in each.causes}
-    return bool(causes) and causes <= {Cause(CauseKind(kind), each) for kind, each in standbys}
+    return bool(causes) and causes <= {Cause(CauseKind(kind), each) for kind, each in replicas}
 
 
 def instance(

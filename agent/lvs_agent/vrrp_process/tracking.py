@@ -52,7 +52,7 @@ class Tracking:
         on_score: Callable[[], None] = lambda: None,
     ) -> None:
         self.verdicts: dict[tuple[str, str], track.Verdict] = {}
-        self.standbys: frozenset[str] = frozenset()  # checks that are down because their database is a standby
+        self.replicas: frozenset[str] = frozenset()  # checks that are down because their database is a replica
         self._loop, self._start, self._changed = loop, start, changed
         self._on_score = on_score
         self.failing_open: frozenset[str] = frozenset()
@@ -131,7 +131,7 @@ class Tracking:
         is_graded_anew = (message.failing_open, message.fitness) != (self.failing_open, self._check_fitness)
         is_graded_anew |= message.held != self.held
         self.held, self._check_symptoms, self._check_remedies = message.held, message.symptoms, message.remedies
-        self.standbys, self.failing_open, self._check_fitness = message.standbys, message.failing_open, message.fitness
+        self.replicas, self.failing_open, self._check_fitness = message.replicas, message.failing_open, message.fitness
         before = self.roles
         self.roles = {key: role for key, role in before.items() if key[0] != "check"}
         self.roles.update((("check", name), role) for name, role in message.roles.items())
@@ -263,10 +263,10 @@ class Tracking:
         before, self.roles["script", name] = self.roles.get(("script", name)), role
         return role != before
 
-    def list_standbys(self) -> set[tuple[str, str]]:
+    def list_replicas(self) -> set[tuple[str, str]]:
         """Return the kind and name of each object that is down only because this host is a standby."""
         scripts = (key for key, found in self.roles.items() if key[0] == "script" and found.role is Role.DENIES)
-        return {*scripts, *(("check", name) for name in self.standbys)}
+        return {*scripts, *(("check", name) for name in self.replicas)}
 
     def _grade_script(self, name: str, *, has_passed: bool, is_up: bool) -> bool:
         """Return whether its fitness has changed. An exit status does not tell a dead application from a slow one."""

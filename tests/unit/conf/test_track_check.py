@@ -130,7 +130,7 @@ def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
     for condition, result in zip(plans["web"].conditions, (Outcome(unit == "active", unit), answer)):
         says_replica = plans["web"].replica_signs.match(result)
         verdicts.record("web", condition, "nonsense", 0.0, success=result.ok, says_replica=says_replica)
-    assert ("web" in verdicts.list_standbys()) is standby
+    assert ("web" in verdicts.list_replicas()) is standby
 
 
 def test_a_standby_needs_a_query():
@@ -211,7 +211,7 @@ def test_a_standby_fails_only_by_its_http_status(option, status, port_is_open, s
         "web", request, outcome.text, 0.0, success=outcome.ok, says_replica=plans["web"].replica_signs.match(outcome)
     )
     verdicts.record("web", port, "some result", 0.0, success=port_is_open)
-    assert ("web" in verdicts.list_standbys()) is standby
+    assert ("web" in verdicts.list_replicas()) is standby
 
 
 def test_a_standby_status_needs_a_request():
