@@ -47,7 +47,7 @@ def test_from_a_checkout(tmp_path, page):
 def test_the_page_gives_a_supported_ansible_with_pipelining(page):
     text, settings = pages.read(page), configparser.ConfigParser()
     (oldest,) = re.findall(r'requires_ansible: ">=(\d+\.\d+)', (ROOT / "meta/runtime.yml").read_text())
-    assert f"pip install 'ansible-core>={oldest}' " in text
+    assert f"pip install 'ansible-core>={oldest},<2.23' " in text  # hosts may have Python 3.9
     settings.read_string(re.search(r"^# ansible.cfg\n([^`]*)", text, re.MULTILINE)[1])
     assert settings.getboolean("ssh_connection", "pipelining")
     assert not settings.getboolean("defaults", "display_skipped_hosts")

@@ -18,7 +18,7 @@ FOLDER = pathlib.Path(__file__).absolute().parents[3] / "agent"
 VOLUPTUOUS = "voluptuous-0.16.0-py3-none-any.whl"
 HTTP2 = ("h2-4.3.0-py3-none-any.whl", "hpack-4.1.0-py3-none-any.whl", "hyperframe-6.1.0-py3-none-any.whl")
 DNSPYTHON = "dnspython-2.7.0-py3-none-any.whl"
-WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.9.0-py3-none-any.whl", VOLUPTUOUS, *HTTP2, DNSPYTHON)
+WHEELS = ("pyroute2-0.9.8-py3-none-any.whl", "jeepney-0.10.0-py3-none-any.whl", VOLUPTUOUS, *HTTP2, DNSPYTHON)
 
 
 def import_library(wheel: str, oldest: tuple[int, ...]) -> ModuleType:
