@@ -41,7 +41,7 @@ def check(tmp_path, capfd):
 @pytest.mark.parametrize(
     ("text", "status", "finding"),
     [
-        ("global_defs {\n    router_id a\n    dynamic_interfaces\n}\n" + WEB, 0, "conf:3:5: warning[unsupported]"),
+        ("global_defs {\n    router_id a\n    vrrp_no_swap\n}\n" + WEB, 0, "conf:3:5: warning[unsupported]"),
         (WEB + ROUTER.format("    linkbeat_use_polling"), 0, "conf:19:5: warning[unsupported]"),
         (ROUTER.format("priority 100") + WEB[:-2], 2, "'virtual_server 192.0.2.80 80' is not closed"),
         (("# comment\n" + WEB).replace("\n", "\r"), 2, "the lines end with CR only"),

@@ -23,7 +23,7 @@ def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
     names: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
-    shared = ("model/effective.py", "syntax/expand.py", "../health/client_checks.py")
+    shared = ("model/effective.py", "syntax/expand.py", "../health/client_checks.py", "rules/host.py")
     for file in (*files, *(FOLDER / name for name in shared)):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):

@@ -194,8 +194,7 @@ class GlobalDefs(Declared):
     checker_log_all_failures: bool | None = key(OnOff(), "log every failed check, not only changes")
     dynamic_interfaces: str | None = key(
         Choice(("allow_if_changes",), bare="allow_new"),
-        "interfaces may appear later; with allow_if_changes, they may also change their type",
-        ignored="interfaces may always appear later",
+        "interfaces may appear later, so a play accepts a missing one; with allow_if_changes, they may change type",
     )
     no_email_faults: bool | None = key(Flag(), "no mail when an instance enters FAULT")
     default_interface: str | None = key(Word(15), "interface of static addresses without dev", default="eth0")
