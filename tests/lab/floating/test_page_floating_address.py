@@ -23,7 +23,7 @@ from recipe_hosts import (
 
 pytestmark = pytest.mark.hosts
 
-PAGE = "floating-ip#haproxy-or-nginx"
+PAGE = "floating-ip#set-it-up"
 
 
 @pytest.fixture(scope="module")

@@ -49,7 +49,7 @@ def cluster():
         start_proxies(user.cluster)
         install_databases(user.cluster)
         start_databases(user.cluster)
-        user.type(typed("floating-ip#haproxy-or-nginx", "-i inventory.yml lvs.cluster.site")[0])
+        user.type(typed("floating-ip#set-it-up", "-i inventory.yml lvs.cluster.site")[0])
         yield user.cluster
 
 

@@ -40,7 +40,7 @@ class Project:
             }
             self.variables = read_blocks("forwarding#nat")[0]
         else:
-            page = {"readme": pages.README_CLUSTER, "haproxy": "floating-ip#haproxy-or-nginx"}[example]
+            page = {"readme": pages.README_CLUSTER, "haproxy": "floating-ip#set-it-up"}[example]
             self.inventory, self.variables = read_blocks(page)[:2]
         scenario, converge = read_blocks("testing#a-copy-of-the-cluster-with-molecule")[:2]
         self.settings = converge[0]["vars"]

@@ -26,8 +26,8 @@ from speaker import ENVIRONMENT
 VIP = "10.7.0.100"
 AGENT = ("env", ENVIRONMENT, sys.executable, "-m", "lvs_agent")
 ADDRESSES = {"d1": "10.7.0.1", "d2": "10.7.0.2"}
-PAGE = "floating-ip#haproxy-or-nginx"
-MONITOR_URI, LOCATION = re.findall(r"^\| (?:HAProxy|nginx) \| `(.*?)` \|", read(PAGE), re.MULTILINE)
+PAGE = "floating-ip#set-it-up"
+MONITOR_URI, LOCATION = re.findall(r"`((?:monitor-uri|location =) .*?)`", read("floating-ip"))
 PROXY = f"""defaults
  mode http
  timeout client 5s
