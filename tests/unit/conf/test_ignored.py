@@ -16,6 +16,8 @@ from .rule_codes import FOLDER
 AGENT = FOLDER.parents[2] / "agent" / "lvs_agent"
 ALWAYS_ON = {"GlobalDefs.vrrp_check_unicast_src", "VrrpInstance.check_unicast_src"}
 """The agent does this without being asked (row X06 of tests/conformance), so a file that asks gets no warning."""
+FOR_THE_PREFLIGHT = {"GlobalDefs.dynamic_interfaces"}
+"""A play reads this, so nobody must be told to remove it."""
 
 
 @cache
@@ -23,7 +25,7 @@ def read_by_the_agent(*but: str) -> frozenset[str]:
     """Every attribute that the agent's code takes from something, by name or through getattr; convert only writes."""
     names: set[str] = set()
     files = [file for file in AGENT.rglob("*.py") if file.parent.name not in ("convert", *but)]
-    shared = ("model/effective.py", "syntax/expand.py", "../health/client_checks.py", "rules/host.py")
+    shared = ("model/effective.py", "syntax/expand.py", "../health/client_checks.py")
     for file in (*files, *(FOLDER / name for name in shared)):
         for node in ast.walk(ast.parse(file.read_text())):
             if isinstance(node, ast.Attribute):
@@ -50,6 +52,7 @@ def test_every_keyword_is_read_or_says_why_not() -> None:
         for keyword in spec(block).keywords
         if keyword.attribute not in read_by_the_agent() and not keyword.ignored
     }
+    silent -= FOR_THE_PREFLIGHT
     assert silent == ALWAYS_ON, "no code of the agent reads them: say in their declaration why (ignored=...)"
 
 
