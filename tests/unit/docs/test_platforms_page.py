@@ -29,7 +29,7 @@ def test_a_package_that_was_installed_by_hand_needs_no_package_module():
     advised = " ".join(re.findall(r"`dnf install ([^`]+)`", PAGE)).split()
     assert installations
     for package, conditions in installations:
-        assert set(re.findall(r"\w+", package)) & set(advised), package
+        assert set(re.findall(r"[\w-]+", package)) & set(advised), package
         assert re.search(r"not \S+\.stat\.exists", conditions), package
 
 
