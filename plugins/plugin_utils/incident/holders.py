@@ -238,8 +238,12 @@ def _find_due_time(start: Move, moves: Sequence[Move]) -> float:
     """Since when a new router should have had a master: after a prompt election, unless it may replace another."""
     if any(one.reason == REMOVED and 0 <= start.at - one.at <= RELOAD_TIME for one in moves):
         return start.at
-    elections = (one.at for one in moves if one.router == start.router and one.after == "MASTER")
-    return next((at for at in elections if 0 <= at - start.at <= FIRST_ELECTION), start.at)
+    later = [one for one in moves if one.router == start.router and one.at >= start.at]
+    elected = next((one.at for one in later if one.after == "MASTER"), math.inf)
+    # The backups get the router first, and in a sync group they wait until the play has reached the master.
+    additions = [one for one in later if one.reason == ADDED] if start.after == "BACKUP" else [start]
+    is_prompt = any(0 <= elected - one.at <= FIRST_ELECTION for one in additions)
+    return elected if is_prompt else start.at
 
 
 def find_anomalies(

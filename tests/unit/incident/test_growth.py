@@ -29,6 +29,8 @@ STEPS = {
 }
 NIGHTS = {
     "a VIP is added": ("add 130", "add 100, elect 103", []),
+    "the backup waits for the master's turn": ("add 130, elect 131", "add 100", []),
+    "nobody takes it after the last turn": ("add 130, elect 160", "add 100", [(100, 160)]),
     "a VIP is removed": ("remove 200, unfile 0", "remove-backup 170, unfile 0", []),
     "it is removed and comes back": ("remove 200, add 430", "remove-backup 170, add 400, elect 403", []),
     "it is removed beside a stopped director": ("remove 200, unfile 0", "stop-backup 100, unfile 0", []),
