@@ -6,7 +6,8 @@ breaking_changes:
     nothing. If your scripts run as ``keepalived_script`` because that user exists, write ``script_user`` with that name.
   - >-
     In the long form too, a play refuses a change that adds a script which ``enable_script_security`` forbids. It used to warn, and the engine left
-    the script out.
+    the script out. The test of a path is also stricter. If you already use that keyword, run the play with ``--check`` before you upgrade, and
+    repair each path that a warning ``unsafe-script`` names.
 security_fixes:
   - >-
     ``enable_script_security`` also refuses a script that another user can change through an access control list, through a chain of symbolic links,

@@ -17,9 +17,11 @@ SAMPLE_SIZE = 128
 _BUFFER = 32 * 1024
 _ETHER_TYPES = {4: 0x0800, 6: 0x86DD}
 _PROTOCOL_OFFSETS = {4: 9, 6: 6}
-_LOAD_WORD, _LOAD_BYTE, _IF_EQUAL, _RETURN = 0x20, 0x30, 0x15, 0x06
-_ETHER_TYPE, _HAS_VLAN_TAG = 0xFFFFF000, 0xFFFFF030
-"""SKF_AD_PROTOCOL and SKF_AD_VLAN_TAG_PRESENT. A tagged frame arrives once more, on the VLAN's own interface."""
+_LOAD_WORD, _LOAD_BYTE, _IF_EQUAL, _IF_ANY_BIT, _RETURN = 0x20, 0x30, 0x15, 0x45, 0x06
+_ETHER_TYPE, _VLAN_TAG, _HAS_VLAN_TAG = 0xFFFFF000, 0xFFFFF02C, 0xFFFFF030
+"""SKF_AD_PROTOCOL, SKF_AD_VLAN_TAG and SKF_AD_VLAN_TAG_PRESENT."""
+_VLAN_ID = 0x0FFF
+"""A VLAN's frame arrives once more, on its own interface. One with the ID 0 only has a priority, and does not."""
 _ETH_P_ALL, _SOL_PACKET, _IGNORE_OUTGOING = 3, 263, 23
 
 
@@ -71,11 +73,13 @@ def _open_socket(family: int) -> socket.socket:
     steps = (
         (_LOAD_BYTE, 0, 0, _PROTOCOL_OFFSETS[family]),
         (_IF_EQUAL, 1, 0, packet.PROTOCOL),
-        (_IF_EQUAL, 0, 5, ah.AH),
+        (_IF_EQUAL, 0, 7, ah.AH),
         (_LOAD_WORD, 0, 0, _ETHER_TYPE),
-        (_IF_EQUAL, 0, 3, _ETHER_TYPES[family]),
+        (_IF_EQUAL, 0, 5, _ETHER_TYPES[family]),
         (_LOAD_WORD, 0, 0, _HAS_VLAN_TAG),
-        (_IF_EQUAL, 0, 1, 0),
+        (_IF_EQUAL, 2, 0, 0),
+        (_LOAD_WORD, 0, 0, _VLAN_TAG),
+        (_IF_ANY_BIT, 1, 0, _VLAN_ID),
         (_RETURN, 0, 0, 2048),
         (_RETURN, 0, 0, 0),
     )

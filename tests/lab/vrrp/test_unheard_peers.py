@@ -4,9 +4,13 @@
 
 from __future__ import annotations
 
+import socket
+
 import pytest
-from netns import plug
+from netns import plug, wait
 from plain_directors import Segment, instance
+
+from lvs_agent.vrrp.tap_io import Tap
 
 pytestmark = pytest.mark.netns(limit=200)
 
@@ -63,6 +67,27 @@ def test_the_firewall_drops_them(pair, vip):
     deaf.up(instance(100, address=vip))
     assert "firewall" in await_critical(deaf, "vrrp-adverts-dropped")
     assert "vrrp-adverts-dropped" not in master.problems()
+
+
+def test_the_tap_takes_adverts_with_a_priority_tag_but_not_those_of_a_vlan(pair):
+    sender, receiver = pair
+    tap, seen = Tap(), []
+    with receiver:
+        assert not list(tap.read(6))
+    with sender, socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as wire:
+        for vrid, tag in enumerate(("8100 c007", "8100 c000", ""), 1):
+            headers = bytes.fromhex(f"ffffffffffff 020000000009 {tag} 86dd 60000000 0008 70 ff")
+            addresses = b"".join(socket.inet_pton(socket.AF_INET6, one) for one in ("fe80::9", "ff02::12"))
+            wire.sendto(headers + addresses + bytes((0x31, vrid)) + bytes(6), ("eth0", 0))
+
+    def has_last():
+        with receiver:
+            seen.extend(arrival.datagram.payload[1] for arrival in tap.read(6))
+        return 3 in seen
+
+    wait(has_last, 10)
+    tap._sockets[6].close()
+    assert seen == [2, 3]
 
 
 def test_only_one_file_has_unicast(pair):
