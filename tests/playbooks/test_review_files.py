@@ -33,6 +33,18 @@ def test_a_stated_size_of_the_connection_table_is_written():
     assert "conn_tab_bits=18" in str(list_files(with_networks(UDP, director_conn_tab_bits=18), UDP))
 
 
+@pytest.mark.parametrize("is_on", [True, False])
+def test_the_file_of_conntrackd_is_written(is_on):
+    router = {"vip": "192.0.2.80", "conntrack_sync": is_on}
+    texts = [
+        text for name, text in list_files(with_networks(router), router).items() if re.match("d1/.*/conntrackd", name)
+    ]
+    assert len(texts) == is_on
+    for text in texts:
+        assert "Interface eth0\n        IPv4_address 192.0.2.1\n        IPv4_Destination_Address 192.0.2.2\n" in text
+        assert {"10.0.0.101", "10.0.0.102", "2001:db8::a2"} <= set(text.partition("Address Ignore")[2].split())
+
+
 def test_equal_passwords_keep_their_own_variables():
     def describe(*passwords):
         services = [

@@ -7,7 +7,8 @@ conntrackd sends each change of a connection at once. Two things remain for the 
 - A packet prolongs an entry only in the master's kernel, so the copy of a long UDP flow would expire. The master
   therefore sends all entries again in each round, which also repairs whatever was lost.
 - conntrackd reports the end of every entry that it regards as its own, and the partner then deletes it. So a backup
-  must disown all, or an expired copy would take the master's entry with it.
+  must disown all, or an expired copy would take the master's entry with it. So must a master whose partner falls
+  silent: it may be the one that is cut off, and conntrackd would deliver those reports when the network heals.
 
 A backup asks for a round by a new `request` in its reports. The master names it as `served` once the backup's
 conntrackd has acknowledged all but the last messages, which it handles before it responds to its next command.
@@ -69,6 +70,7 @@ class Copying(NamedTuple):
     refused_at: float = -math.inf
     backlog_since: float = math.inf
     round_at: float = -math.inf
+    """When the last round began, unless its entries have been disowned since."""
     serving: int = 0
     """The partner's request at the beginning of the last round."""
     served: int = 0
@@ -110,14 +112,17 @@ def choose_task(copying: Copying, partner: Partner, now: float, *, is_master: bo
 
 def choose_periodic_task(copying: Copying, *, is_master: bool) -> Task:
     """Return what is due when the time for a reading has come."""
-    return Task.DISOWN_ALL if copying.counters.own and not is_master else Task.READ
+    has_lost_receiver = copying.round_at > -math.inf and not copying.hears_partner
+    must_disown = has_lost_receiver if is_master else copying.counters.own
+    return Task.DISOWN_ALL if must_disown else Task.READ
 
 
 def begin(copying: Copying, task: Task, partner: Partner, now: float) -> Copying:
     """Return the state in which conntrackd gets this task."""
     if task is Task.SEND_ALL:
         return copying._replace(round_at=now, serving=partner.request or copying.serving)
-    return copying._replace(announced=partner.served)
+    round_at = -math.inf if task is Task.DISOWN_ALL else copying.round_at
+    return copying._replace(announced=partner.served, round_at=round_at)
 
 
 def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:

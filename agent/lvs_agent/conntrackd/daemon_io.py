@@ -11,6 +11,8 @@ import select
 import socket
 import subprocess
 import time
+from collections.abc import Collection
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, Callable
 
 from ..network import CONNTRACKD_PORT
@@ -26,6 +28,8 @@ if TYPE_CHECKING:
 
 TIMEOUT = 30.0
 """Seconds after which a conntrackd that does not respond is replaced."""
+MAX_ADDRESSES = 200
+"""The most addresses that one report names."""
 _START_POLL_INTERVAL = 0.02
 _CONFINED = ("setpriv", "--pdeathsig=KILL", "--bounding-set=-sys_nice")
 """It must end with the agent, which keeps its copies harmless. It would take a real-time priority above VRRP's."""
@@ -51,6 +55,12 @@ def find_path(partner: str) -> settings.Path:
     if not interfaces:
         raise OSError(f"no interface with a plain name has {address}")
     return settings.Path(interfaces[0], address, partner)
+
+
+def list_own_addresses(vips: Collection[str]) -> list[str]:
+    """Return the addresses that stay with this host, and that it can use through a router. Raises OSError."""
+    own = set(map(ip_address, list_addresses())).difference(map(ip_address, vips))
+    return sorted(str(one) for one in own if not one.is_link_local and not one.is_loopback)[:MAX_ADDRESSES]
 
 
 def _check_port(address: str) -> None:
@@ -80,15 +90,18 @@ def parse_counters(statistics: str, queues: str) -> Counters:
 class Conntrackd:
     """One run of the program. `on_end` gets its last complaint if it ends by itself."""
 
-    def __init__(self, loop: Loop, path: settings.Path, folder: str, on_end: Callable[[str], None]) -> None:
-        """Write its file into the folder, and start it. Raises OSError."""
+    def __init__(
+        self, loop: Loop, path: settings.Path, folder: str, ignored: set[str], on_end: Callable[[str], None]
+    ) -> None:
+        """Write its file into the folder, and start it. ignored: the routers' own addresses. Raises OSError."""
+        self.ignored = ignored
         self._loop, self._folder, self._on_end = loop, folder, on_end
         self._command = ("conntrackd", "-C", f"{folder}/{settings.FILE}")
         self._complaint = ""
         _check_port(path.address)
         self._remove_files()
         with open(self._command[-1], "w", encoding="ascii") as file:
-            file.write(settings.write_file(path, folder))
+            file.write(settings.write_file(path, folder, ignored))
         search_path = f"{os.environ.get('PATH', SYSTEM_SEARCH_PATH)}:{SYSTEM_SEARCH_PATH}"
         self._reader, writer = os.pipe()
         try:

@@ -8,6 +8,7 @@ large table or a dead conntrackd. copying.py has what this costs.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from ..network import CONNTRACKD_PORT
@@ -25,12 +26,15 @@ class Path(NamedTuple):
     partner: str
 
 
-def write_file(path: Path, folder: str) -> str:
-    """Return the text of the file. folder: for its socket and its lock.
+def write_file(path: Path, folder: str, own_addresses: Iterable[str]) -> str:
+    """Return the text of the file. folder: for its socket and its lock. own_addresses: of both routers, without VIPs.
 
+    The routers' own connections are not copied. If one passes through the partner, each kernel needs another entry.
     The sizes are only limits, and suit a million connections.
     """
-    family = "IPv6" if ":" in path.partner else "IPv4"
+    family = _name_family(path.partner)
+    ignored = ("127.0.0.0/8", "::1", *sorted({path.address, path.partner, *own_addresses}))
+    ignored_lines = "\n".join(f"            {_name_family(address)}_address {address}" for address in ignored)
     return f"""\
 # Written by lvs-agent for conntrack_sync; changes here are lost.
 Sync {{
@@ -62,14 +66,15 @@ General {{
     NetlinkOverrunResync Off
     Filter From Userspace {{
         Address Ignore {{
-            IPv4_address 127.0.0.0/8
-            IPv6_address ::1
-            {family}_address {path.address}
-            {family}_address {path.partner}
+{ignored_lines}
         }}
     }}
 }}
 """
+
+
+def _name_family(address: str) -> str:
+    return "IPv6" if ":" in address else "IPv4"
 
 
 def admit_only_partner(path: Path) -> Table:

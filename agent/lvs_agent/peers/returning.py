@@ -41,6 +41,8 @@ class PeerState:
     conntrack_request: int = 0
     conntrack_served: int = 0
     """As in conntrackd/copying.py."""
+    conntrack_addresses: str = ""
+    """With conntrack_sync, its addresses other than VIPs, with spaces between them."""
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ conntrackd/copying.py decides. Nothing here changes a priority, so a conntrackd 
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import math
 from collections.abc import Iterator
@@ -15,7 +16,7 @@ from typing import TYPE_CHECKING, Callable
 
 from ..conntrackd import copying, settings
 from ..conntrackd.copying import Counters, Partner, Task
-from ..conntrackd.daemon_io import Conntrackd, ConntrackdError, find_path
+from ..conntrackd.daemon_io import Conntrackd, ConntrackdError, find_path, list_own_addresses
 from ..network import CONNTRACKD_PORT
 from ..peers.returning import is_alive
 from ..problem import Finding, make_finding
@@ -50,6 +51,7 @@ class ConntrackSync:
         self._busy_since = math.inf
         self._was_master = cluster.here.master
         self._waiting: list[Callable[[], None]] = []
+        self._own_addresses = self._partner_addresses = ""
         loop.wake(self, loop.now(), self._set_rules)
 
     def close(self) -> None:
@@ -77,12 +79,20 @@ class ConntrackSync:
             self._fail(f"its port cannot be closed to strangers: {self._rules.failure}")
             return
         try:
-            self._daemon = Conntrackd(self._loop, path, self._folder, self._fail)
+            self._daemon = Conntrackd(self._loop, path, self._folder, self._read_addresses(), self._fail)
         except OSError as error:
             self._fail(str(error))
             return
         self._copying = copying.start(self._loop.now())
         self._perform(Task.DISOWN_ALL)  # it has taken all that the kernel has for its own
+
+    def _read_addresses(self) -> set[str]:
+        """Return the own addresses of both routers. Those of a partner that names none stay as they were."""
+        with contextlib.suppress(OSError):
+            self._own_addresses = " ".join(list_own_addresses(self._cluster.plan.vips))
+        if peer := self._cluster.peers.get(self.partner):
+            self._partner_addresses = peer.state.conntrack_addresses or self._partner_addresses
+        return {*self._own_addresses.split(), *self._partner_addresses.split()}
 
     def _stop_daemon(self) -> None:
         daemon, self._daemon, self._busy_since = self._daemon, None, math.inf
@@ -111,7 +121,11 @@ class ConntrackSync:
     def _choose_task(self) -> Task | None:
         return copying.choose_task(self._copying, self._read_partner(), self._loop.now(), is_master=self._was_master)
 
-    def _perform_periodic_task(self, _now: float) -> None:
+    def _perform_periodic_task(self, now: float) -> None:
+        if self._daemon is not None and self._daemon.ignored != self._read_addresses():
+            self._stop_daemon()  # it reads its file only at its start
+            self._set_rules(now)
+            return
         self._perform(self._choose_task() or copying.choose_periodic_task(self._copying, is_master=self._was_master))
 
     def _perform(self, task: Task) -> None:
@@ -150,10 +164,11 @@ class ConntrackSync:
             return Partner()
         return Partner(peer.state.master, peer.state.conntrack_request, peer.state.conntrack_served)
 
-    def tell(self) -> tuple[int, int]:
-        """Return `request` and `served` for this director's reports."""
+    def tell(self) -> tuple[int, int, str]:
+        """Return `request`, `served` and the own addresses for this director's reports."""
         is_working = self._daemon is not None and self._copying.hears_partner and not self._hangs()
-        return (self._copying.request, self._copying.served) if is_working else (0, 0)
+        request, served = (self._copying.request, self._copying.served) if is_working else (0, 0)
+        return request, served, self._own_addresses
 
     def awaits_copy(self) -> bool:
         """Return whether this backup would break connections that it could keep by waiting."""

@@ -477,13 +477,14 @@ class Directors:
 
     def _send_report(self, streams: Mapping[str, Stream]) -> None:
         self._sequence += 1
-        request, served = (0, 0) if self.conntrack is None else self.conntrack.tell()
+        request, served, addresses = (0, 0, "") if self.conntrack is None else self.conntrack.tell()
         self.cluster.here = here = replace(
             self.cluster.here,
             master=self._is_serving(),
             starting=self._is_starting(),
             conntrack_request=request,
             conntrack_served=served,
+            conntrack_addresses=addresses,
         )
         context, masters = self.sharing.context, list(self._find_masters().values())[:MAX_MASTERS]
         report = wire.Report(

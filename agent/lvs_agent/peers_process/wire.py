@@ -262,6 +262,7 @@ _STATE = {
     "stopped": bool,
     "conntrack_request": _COUNT,
     "conntrack_served": _COUNT,
+    "conntrack_addresses": vol.Match(r"[0-9a-f.: ]*\Z"),
 }
 _WEIGHTS = vol.All(vol.Schema({_TEXT: _integer(1, MOST_WEIGHT)}), vol.Length(max=MAX_DIRECTORS))
 _SHARE = {

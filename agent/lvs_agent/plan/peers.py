@@ -74,6 +74,7 @@ class Plan:
     """None if the sync daemon's packets stay multicast."""
     conntrack_partner: str = ""
     """With conntrack_sync, the address of the other director."""
+    vips: tuple[str, ...] = ()
 
 
 def is_configured(document: model.Document) -> bool:
@@ -129,6 +130,7 @@ def plan(document: model.Document) -> Plan:
         page=http_settings(document).find_page(),
         sync_path=plan_sync_path(document) if key else None,
         conntrack_partner=peers[0][0] if glob.conntrack_sync and peers and key else "",
+        vips=tuple(_list_vips(document)),
     )
 
 

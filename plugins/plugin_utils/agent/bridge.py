@@ -95,12 +95,13 @@ __all__ = [
 ]
 
 
-def write_conntrackd_file(interface: str, address: str, partner: str) -> tuple[str, str]:
+def write_conntrackd_file(interface: str, address: str, partner: str, own_addresses: list[str]) -> tuple[str, str]:
     """Return the path and the text of the file that a director's agent writes for conntrack_sync."""
     from lvs_agent.conntrackd import settings  # noqa: PLC0415 - few clusters need it
 
     folder = pathlib.PurePosixPath(CONTROL_SOCKET).parent
-    return f"{folder}/{settings.FILE}", settings.write_file(settings.Path(interface, address, partner), str(folder))
+    text = settings.write_file(settings.Path(interface, address, partner), str(folder), own_addresses)
+    return f"{folder}/{settings.FILE}", text
 
 
 def run_checks_once(document: model.Document) -> dict[CheckKey, Outcome]:

@@ -9,6 +9,7 @@ import socket
 
 import pytest
 from netns import becomes, wait
+from routed_flows import PORTS
 from router_pair import NONE_BROKEN, ask, count_entries, find_conntrackd, routers, signal_conntrackd
 
 pytestmark = pytest.mark.netns(limit=300)
@@ -36,6 +37,11 @@ def list_flows(router):
     return set(re.findall(r"src=(?:10.1.0.9|fd01::9) \S+ sport=\d+ dport=700\d", "\n".join(lines)))
 
 
+def count_own_entries(router):
+    """Return how many entries conntrackd would report the end of."""
+    return int(router.run("conntrackd", "-C", f"{router.folder}/conntrackd.conf", "-s").split()[5])
+
+
 def stand_by(pair, master, backup):
     ask(master, "standby")
     becomes(pair.list_masters, [backup])
@@ -55,12 +61,29 @@ def test_a_copy_that_ends_on_the_former_master_ends_no_connection(pair):
     master, backup = pair.await_health()
     with pair.open_flows() as flows:
         stand_by(pair, master, backup)
-        statistics = ("conntrackd", "-C", f"{master.folder}/conntrackd.conf", "-s")
-        becomes(lambda: master.run(*statistics).split()[5], "0")  # the entries that it takes for its own
+        becomes(lambda: count_own_entries(master), 0)
         master.run("conntrack", "-F")
         assert flows.count_broken() == NONE_BROKEN
         stand_by(pair, backup, master)  # this move waits for a new copy
         assert flows.count_broken() == NONE_BROKEN
+
+
+def test_the_backup_can_use_the_master_as_its_gateway(pair):
+    master, backup = pair.await_health()
+    source, server = "10.1.0.77", "10.2.0.9"
+    master.batch(f"route add {server} via 10.0.0.9")
+    backup.batch(f"address add {source}/24 dev eth1", f"route add {server} via {pair.gateway} src {source}")
+    for router in pair.directors:
+        becomes(
+            lambda router=router: source in str(router.run("cat", f"{router.folder}/conntrackd.conf", check=False)),
+            True,
+        )
+    for _connection in range(20):
+        with backup, socket.create_connection((server, PORTS["idle"]), 10) as connection:
+            for _request in range(10):
+                connection.sendall(b".")
+                assert connection.recv(1000)
+    assert pair.vip not in backup.run("conntrack", "-L", "-s", source)
 
 
 def test_a_router_that_returns_takes_over_only_with_a_complete_copy(pair):
@@ -96,6 +119,23 @@ def test_a_crash_breaks_nothing_although_conntrackd_has_died_before(pair):
         becomes(lambda: backup.has(pair.vip), expected=True)
         assert flows.count_broken() == NONE_BROKEN
     master.connect_switches(connected=True)
+
+
+def test_flows_that_expire_on_a_master_that_is_cut_off_outlive_its_return(pair):
+    master, backup = pair.await_health()
+    if master.priority > backup.priority:  # the one that is cut off must lose the election afterwards
+        stand_by(pair, master, backup)
+        master, backup = pair.await_health()
+    with pair.open_flows() as flows:
+        becomes(lambda: list_flows(master) - list_flows(backup), set())
+        master.connect_switches(connected=False)
+        becomes(lambda: backup.has(pair.vip), expected=True)
+        becomes(lambda: count_own_entries(master) < 18, expected=True)
+        master.run("conntrack", "-F")
+        master.connect_switches(connected=True)
+        assert pair.await_health() == (backup, master)
+        stand_by(pair, backup, master)  # so the two conntrackd have talked
+        assert flows.count_broken() == NONE_BROKEN
 
 
 def test_a_conntrackd_that_hangs_is_a_problem_on_both_routers_and_holds_no_move_up(pair):

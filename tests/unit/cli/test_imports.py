@@ -50,8 +50,9 @@ NEEDS_SERVICES = {
 NEEDS_ROUTERS = {"lvs_agent.plan.vrrp", "lvs_agent.vrrp.machine", "pyroute2", "pyroute2.netlink"}
 
 
-def loaded(*words: str) -> set[str]:
-    program = f"import sys; from lvs_agent.cli.main import main; main({list(words)!r}); print(*sys.modules, sep='\\n')"
+def loaded(*words: str, imports=()) -> set[str]:
+    program = f"import {', '.join(('sys', *imports))}; from lvs_agent.cli.main import main; main({list(words)!r}); "
+    program += "print(*sys.modules, sep='\\n')"
     done = subprocess.run(
         [sys.executable, "-c", program],
         env={"PYTHONPATH": ":".join(sys.path)},
@@ -93,3 +94,12 @@ def test_a_list_of_the_kernels_table_loads_no_language():
     by_traceback = {"pathlib"} if "_missing_stdlib_info" in modules else set()  # since Python 3.15
     assert modules & NEVER_FOR_ONE_ANSWER <= by_traceback
     assert not [name for name in modules if name.startswith(f"{LANGUAGE}.conf")]
+
+
+def test_no_process_loads_the_code_of_conntrack_sync_by_itself(tmp_path):
+    path = tmp_path / "keepalived.conf"
+    path.write_text(f"global_defs {{\n    peer 10.0.0.2\n    peer_key {'k' * 32}\n}}\n{VRRP}")
+    processes = ("parent.start", "peers_process.child", "vrrp_process.child", "cli.release")
+    modules = loaded("check", str(path), imports=[f"lvs_agent.{name}" for name in processes])
+    assert {"lvs_agent.config.load", "lvs_agent.peers_process.directors"} <= modules
+    assert not [name for name in modules if "conntrackd" in name or "conntrack_sync" in name]

@@ -43,6 +43,15 @@ def test_only_a_backup_disowns_its_entries(own, is_master, task):
     assert copying.choose_periodic_task(read(HEARING, 102, own=own), is_master=is_master) is task
 
 
+def test_a_master_disowns_once_when_its_partner_falls_silent_and_sends_all_when_that_returns():
+    assert copying.choose_periodic_task(AFTER_A_ROUND, is_master=True) is Task.READ
+    alone = read(AFTER_A_ROUND, 110 + SILENCE, packets=2, own=3)
+    assert copying.choose_periodic_task(alone, is_master=True) is Task.DISOWN_ALL
+    alone = read(alone, 116, Task.DISOWN_ALL, packets=2, own=1)
+    assert copying.choose_periodic_task(alone, is_master=True) is Task.READ
+    assert copying.choose_task(read(alone, 117), Partner(request=7), 117, is_master=True) is Task.SEND_ALL
+
+
 def test_a_round_is_served_when_it_is_acknowledged():
     sending = read(AFTER_A_ROUND, 111, Task.SEND_ALL, Partner(request=8), queued=IN_FLIGHT + 1)
     assert (sending.served, sending.backlog_since) == (7, 111)
