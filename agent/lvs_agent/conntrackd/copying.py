@@ -28,6 +28,8 @@ PATIENCE = 10.0
 """Seconds after which a backlog, or a command without a response, is a problem."""
 IN_FLIGHT = 1000
 """So many messages are no backlog, because conntrackd acknowledges 300 at a time."""
+CLASHES = 100
+"""So many refusals between two readings are no problem: a few copies meet an outdated one that has their NAT port."""
 
 
 class Counters(NamedTuple):
@@ -132,7 +134,7 @@ def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:
         counters=counters,
         read_at=now,
         heard_at=now if counters.packets != copying.counters.packets else copying.heard_at,
-        refused_at=now if counters.refused != copying.counters.refused else copying.refused_at,
+        refused_at=now if counters.refused - copying.counters.refused > CLASHES else copying.refused_at,
         backlog_since=min(copying.backlog_since, now) if has_backlog else math.inf,
         served=copying.served if has_backlog else copying.serving,
         received=copying.announced or copying.received,

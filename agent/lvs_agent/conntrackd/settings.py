@@ -62,6 +62,8 @@ General {{
     HashLimit 16777216
     NetlinkBufferSize 8388608
     NetlinkBufferSizeMaxGrowth 67108864
+    # With more, an end and a new connection on the same ports become one update, which keeps the old translation.
+    EventIterationLimit 1
     # A backup would send its copies back to the master.
     NetlinkOverrunResync Off
     Filter From Userspace {{

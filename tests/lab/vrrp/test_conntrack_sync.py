@@ -6,11 +6,12 @@ import os
 import re
 import signal
 import socket
+import struct
 
 import pytest
 from netns import becomes, wait
 from routed_flows import PORTS
-from router_pair import NONE_BROKEN, ask, count_entries, find_conntrackd, routers, signal_conntrackd
+from router_pair import NONE_BROKEN, SERVER, ask, count_entries, find_conntrackd, routers, signal_conntrackd
 
 pytestmark = pytest.mark.netns(limit=300)
 
@@ -84,6 +85,27 @@ def test_the_backup_can_use_the_master_as_its_gateway(pair):
                 connection.sendall(b".")
                 assert connection.recv(1000)
     assert pair.vip not in backup.run("conntrack", "-L", "-s", source)
+
+
+def test_a_flow_that_reuses_its_ports_is_copied_with_its_new_translation(pair):
+    master, backup = pair.await_health()
+
+    def read_translation(router):
+        return re.findall(
+            rf"dst={pair.vip} \S+ dport=(\d+)", router.run("conntrack", "-L", "-p", "tcp", "--sport", "999")
+        )
+
+    def connect():
+        with pair.inside, socket.create_connection((SERVER[0], PORTS["idle"]), 10, ("", 999)) as connection:
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+
+    connect()
+    becomes(lambda: len(read_translation(backup)), 1)
+    signal_conntrackd(master, signal.SIGSTOP)  # as on a busy router, it gets several events at once
+    connect()
+    signal_conntrackd(master, signal.SIGCONT)
+    (translation,) = read_translation(master)
+    becomes(lambda: read_translation(backup), [translation], 2)
 
 
 def test_a_router_that_returns_takes_over_only_with_a_complete_copy(pair):

@@ -52,6 +52,12 @@ def test_a_master_disowns_once_when_its_partner_falls_silent_and_sends_all_when_
     assert copying.choose_task(read(alone, 117), Partner(request=7), 117, is_master=True) is Task.SEND_ALL
 
 
+def test_only_many_refusals_at_once_are_a_problem():
+    few = read(read(HEARING, 102, refused=copying.CLASHES), 103, refused=2 * copying.CLASHES)
+    assert few.refused_at == HEARING.refused_at
+    assert read(few, 104, refused=4 * copying.CLASHES).refused_at == 104
+
+
 def test_a_round_is_served_when_it_is_acknowledged():
     sending = read(AFTER_A_ROUND, 111, Task.SEND_ALL, Partner(request=8), queued=IN_FLIGHT + 1)
     assert (sending.served, sending.backlog_since) == (7, 111)
