@@ -156,7 +156,7 @@ def test_flows_that_expire_on_a_master_that_is_cut_off_outlive_its_return(pair):
         master.run("conntrack", "-F")
         master.connect_switches(connected=True)
         assert pair.await_health() == (backup, master)
-        stand_by(pair, backup, master)  # so the two conntrackd have talked
+        becomes(lambda: list_flows(backup) - list_flows(master), set())  # so the two conntrackd have talked
         assert flows.count_broken() == NONE_BROKEN
 
 
