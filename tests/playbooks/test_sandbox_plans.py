@@ -120,7 +120,7 @@ def test_the_examples_of_the_manual_stay_valid_with_substitutes():
             if check.check_all(known).errors:  # it needs another inventory
                 continue
             cluster = plan(known)[0]
-            assert bool(cluster.list_modules()) == cluster.is_balancing
+            assert bool(cluster.list_modules()) == (cluster.is_balancing or "conntrack_sync: true" in block)
             cluster.remove_balancing()
             for document in (cluster.documents["d1"], cluster.running["d1"]):
                 assert not conf.read(conf.write(document), page.name).errors
