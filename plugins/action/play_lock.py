@@ -54,7 +54,9 @@ class ActionModule(DelegatedAction):
         if not self._find_receipt(marker).exists():
             return {}
         output = self._ask(play_lock.format_resumption(token) if is_over else play_lock.format_pause(token))
-        return {"failed": True, "msg": play_lock.LOSS} if play_lock.LOST in output else {}
+        if play_lock.LOST in output:
+            return {"failed": True, "msg": play_lock.LOSS}
+        return {"is_silent": is_over and play_lock.KEPT not in output}
 
     def _find_receipt(self, marker: Path) -> Path:
         return marker / self.get_target(self._variables).encode().hex()[:255]

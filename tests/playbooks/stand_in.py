@@ -51,7 +51,11 @@ class ActionModule(ActionBase):
             return ending.show_result(verdict, args["show"], is_required=False) if "show" in args else verdict
         if name == "play_lock":
             is_refused = (self.fault, args["state"]) in (("locked", "locked"), ("displaced", "resumed"))
-            return {"failed": is_refused, "msg": f"{self.host}: {args['state']}"}
+            return {
+                "failed": is_refused,
+                "msg": f"{self.host}: {args['state']}",
+                "is_silent": self.own.get("stand_in_silent", False),
+            }
         if self.fault == "dead":
             return {"unreachable": True, "msg": "no route to host"}
         if self.fault == "broken":

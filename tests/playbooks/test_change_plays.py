@@ -306,12 +306,16 @@ def test_the_play_waits_for_a_server_that_has_left_the_inventory(site, oldest):
     assert "a1: cut 3 connections of the removed server 192.0.2.5:80" in " ".join(site.output.split())
 
 
-def test_a_play_that_a_rollback_has_displaced_takes_no_settings_from_a_server(site):
+@pytest.mark.parametrize("is_known", [True, False])
+def test_a_play_that_a_rollback_has_displaced_takes_no_settings_from_a_server(site, is_known):
     site.set("a", servers=["r2"])
     site.set("a1", stand_in_fault="cuts")
-    site.set("a2", stand_in_fault="displaced")
+    if is_known:
+        site.set("a2", stand_in_fault="displaced")
+    else:
+        site.set("a", stand_in_silent=True)
     assert site.play("site") == 2
-    assert "a2: resumed" in site.output
+    assert ("a2: resumed" if is_known else "No director responds") in " ".join(site.output.split())
     assert site.list_vips()[0] == ["80"]
 
 

@@ -37,6 +37,19 @@
   delegate_to: "{{ item }}"
   run_once: true
   any_errors_fatal: true
+  register: lvs_change_resumed
+
+- name: Stop if no director can tell whether another play has taken over
+  ansible.builtin.fail:
+    msg: No director responds after the wait, so the real servers keep their old settings. Run the play again when one does.
+  vars:
+    lvs_change_waited: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | selectattr('lvs_change_finishing.seconds_left', 'defined')
+      | map(attribute='inventory_hostname') | list }}
+    lvs_change_answers: "{{ lvs_change_resumed.results | selectattr('item', 'in', lvs_change_waited) | list }}"
+  when: lvs_change_answers | length > 0 and lvs_change_answers | map(attribute='is_silent', default=false) is all
+  run_once: true
+  any_errors_fatal: true
 
 # If this fails, the next play does it.
 - name: Close the firewall for the responses of former NAT servers

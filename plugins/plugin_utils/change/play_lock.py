@@ -27,7 +27,7 @@ LEASE_TIME = 30
 RENEWAL_INTERVAL = 10
 SWITCH = "lvs_lock"
 TAKEN = "lvs-lock: taken"
-LOST = "lvs-lock: lost"
+LOST, KEPT = "lvs-lock: lost", "lvs-lock: kept"
 _HELD = "lvs-lock: held by "
 _SYSTEMD = "/run/systemd/system"
 """Without it the host is an image that is being built, or a namespace that shares /run with the controller."""
@@ -62,10 +62,10 @@ def format_pause(token: str) -> str:
 
 
 def format_resumption(token: str) -> str:
-    """Return the command that ends the pause. It prints LOST if a rollback has taken the lock meanwhile."""
+    """Return the command that ends the pause. It prints LOST if a rollback has taken the lock, else KEPT."""
     return _format_command(f"""\
 ! grep -qsx {token} play.waits || rm play.waits
-! grep -qsx {token} play.lost || echo {LOST}""")
+if grep -qsx {token} play.lost; then echo {LOST}; else echo {KEPT}; fi""")
 
 
 def format_release(token: str) -> str:

@@ -7,6 +7,7 @@ virtual router that comes or goes like their own start or stop; pure."""
 from __future__ import annotations
 
 import bisect
+import math
 import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
@@ -25,6 +26,10 @@ RESTORE_TIME = 60.0
 ROUTER_TIME = 15.0
 """The longest time in seconds between the line about a reload, a start or a stop, and what it does to a router."""
 ADDED, REMOVED = "a reload added it to the file", "a reload removed it from the file"
+INSTALLED = "the first play added it to the file"
+ADDITIONS = (ADDED, INSTALLED)
+INSTALL_TIME = 180.0
+"""The longest time in seconds from the start of a first engine until its revision is confirmed."""
 _RENEWED = "a reload started it anew"
 _ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
 
@@ -48,6 +53,19 @@ def mark_routers(events: Sequence[Event]) -> list[Event]:
                 cause, marked[stop] = _RENEWED, _set_reason(events[stop], _RENEWED)
             is_faulty = event.fields.get("to") == "FAULT"
             marked[position] = _set_reason(event, f"{reason}, when {cause}" if is_faulty else cause)
+    return marked
+
+
+def mark_installation(events: Sequence[Event]) -> list[Event]:
+    """Return the events of a host without earlier states, with the true reason for the routers of its first play."""
+    confirmed_at = next((one.at for one in events if one.kind == "revision"), -math.inf)
+    marked, started = list(events), set()
+    for position, event in enumerate(events):
+        if event.kind == "vrrp-state" and (name := event.fields.get("vrrp_instance")) not in started:
+            started.add(name)
+            is_start = (event.fields.get("from"), event.fields.get("reason")) == ("INIT", "startup")
+            if is_start and 0 <= confirmed_at - event.at <= INSTALL_TIME:
+                marked[position] = _set_reason(event, INSTALLED)
     return marked
 
 

@@ -178,7 +178,8 @@ def _read_events(host: str, log: HostLog, clock_of: Clock) -> events.Log:
     host_events, before = events.of_host(host, log, clock_of)
     states = [one for one in before if one.kind == "vrrp-state"]
     marked = reloads.merge_removals(kills.mark_kills(states, host_events))
-    return events.Log(reloads.mark_reverts(reloads.mark_routers(marked)), before)
+    marked = reloads.mark_reverts(reloads.mark_routers(marked))
+    return events.Log(marked if states else reloads.mark_installation(marked), before)
 
 
 def _on_host(host: str, log: HostLog, clock_of: Clock) -> list[CaptureFile]:

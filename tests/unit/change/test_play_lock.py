@@ -97,7 +97,7 @@ def roll_back(token):
 def test_a_rollback_takes_the_lock_only_from_a_play_that_waits():
     assert (request("a1", "site"), roll_back("b2")) == ("taken", "site")
     execute(play_lock.format_pause("a1"))
-    assert play_lock.LOST not in execute(play_lock.format_resumption("a1"))
+    assert play_lock.KEPT in execute(play_lock.format_resumption("a1"))
     assert roll_back("b2") == "site"
     execute(play_lock.format_pause("a1"))
     assert (request("c3"), roll_back("b2"), request("a1"), roll_back("d4")) == ("site", "", "rollback", "rollback")

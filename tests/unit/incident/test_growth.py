@@ -25,6 +25,7 @@ STEPS = {
     "remove-backup": lambda host, when: state(host.log(when, events.RELOADED, "f"), when, "BACKUP", "INIT", "shutdown"),
     "stop": lambda host, when: state(host, when, "MASTER", "INIT", "shutdown").say(when + 1, "stopped"),
     "stop-backup": lambda host, when: state(host, when, "BACKUP", "INIT", "shutdown").say(when + 1, "stopped"),
+    "confirm": lambda host, when: host.say(when, "confirmed the revision 1 by alice", by="lvs-guard"),
     "unfile": lambda host, _when: host.router.update(instance="other", addresses=["192.0.2.99"]),
 }
 NIGHTS = {
@@ -41,6 +42,8 @@ NIGHTS = {
     "all engines are down": ("stop 200, start 300, elect 303", "stop-backup 100", [(200, 303)]),
     "they stop after a reload": ("reload 199, stop 200", "reload 99, stop-backup 100", [(200, 600)]),
     "they start before a reload": ("start 100, reload 101, elect 103", "start 130, reload 131", [(0, 103)]),
+    "the first play": ("start 100, elect 104, confirm 110", "start 101, confirm 110", []),
+    "a play starts stopped engines": ("stop -50, start 100, elect 104, confirm 110", "stop-backup -50", [(0, 104)]),
     "it gets another VRID": ("remove 200, add 200, elect 203", "remove-backup 200, add 200", [(200, 203)]),
 }
 
