@@ -43,12 +43,13 @@
   ansible.builtin.fail:
     msg: No director responds after the wait, so the real servers keep their old settings. Run the play again when one does.
   vars:
-    lvs_change_waited: >-
-      {{ ansible_play_hosts | map('extract', hostvars) | selectattr('lvs_change_finishing.seconds_left', 'defined')
-      | map(attribute='inventory_hostname') | list }}
-    lvs_change_answers: "{{ lvs_change_resumed.results | selectattr('item', 'in', lvs_change_waited) | list }}"
-  when: lvs_change_answers | length > 0 and lvs_change_answers | map(attribute='is_silent', default=false) is all
-  run_once: true
+    lvs_change_silences: >-
+      {{ lvs_change_resumed.results | selectattr('is_silent', 'defined')
+      | selectattr('item', 'in', hostvars | lvs.cluster.lock_hosts(groups, inventory_hostname, [inventory_hostname]))
+      | map(attribute='is_silent') | list }}
+  when:
+    - lvs_result is not skipped
+    - lvs_change_silences | length > 0 and lvs_change_silences is all
   any_errors_fatal: true
 
 # If this fails, the next play does it.

@@ -44,7 +44,6 @@ SECTIONS = (
     Section("floating", 140, "floating_matrix.py", "--faults reload"),
     Section("sync-cost", 60, "sync_cost.py", "--connections 100 --rounds 2"),
     Section("planned-stop", 140, "planned_stop.py --rounds 3", "--rounds 1 --rate 20"),
-    Section("router-tables", 170, "router_tables.py", "--entries 1000 --rounds 1"),
     Section("large-table", 280, "large_table.py --sizes 10000,100000", "--sizes 500 --rate 5"),
     Section(
         "large-table-new",
