@@ -11,7 +11,7 @@ conntrackd sends each change of a connection at once. Two things remain for the 
   silent: it may be the one that is cut off, and conntrackd would deliver those reports when the network heals.
 
 A backup asks for a round by a new `request` in its reports. The master names it as `served` once the backup's
-conntrackd has acknowledged all but the last messages, which it handles before it responds to its next command.
+conntrackd has acknowledged all but the last messages. The backup then waits until it has handled those too.
 """
 
 from __future__ import annotations
@@ -78,6 +78,8 @@ class Copying(NamedTuple):
     served: int = 0
     announced: int = 0
     """What the partner had served at the beginning of the last task."""
+    packets_then: float = math.inf
+    """The counter of packets at the first reading after that announcement."""
     received: int = 0
     """The last request whose round is in this kernel."""
 
@@ -124,20 +126,25 @@ def begin(copying: Copying, task: Task, partner: Partner, now: float) -> Copying
     if task is Task.SEND_ALL:
         return copying._replace(round_at=now, serving=partner.request or copying.serving)
     round_at = -math.inf if task is Task.DISOWN_ALL else copying.round_at
-    return copying._replace(announced=partner.served, round_at=round_at)
+    packets_then = copying.packets_then if partner.served == copying.announced else math.inf
+    return copying._replace(announced=partner.served, packets_then=packets_then, round_at=round_at)
 
 
 def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:
     """Return the state after a reading."""
     has_backlog = counters.queued > IN_FLIGHT
+    has_heard = counters.packets != copying.counters.packets
+    # Each packet has at least one message, and conntrackd reads a waiting packet before it responds again.
+    has_caught_up = not has_heard or counters.packets >= copying.packets_then + IN_FLIGHT
     return copying._replace(
         counters=counters,
         read_at=now,
-        heard_at=now if counters.packets != copying.counters.packets else copying.heard_at,
+        heard_at=now if has_heard else copying.heard_at,
         refused_at=now if counters.refused - copying.counters.refused > CLASHES else copying.refused_at,
         backlog_since=min(copying.backlog_since, now) if has_backlog else math.inf,
         served=copying.served if has_backlog else copying.serving,
-        received=copying.announced or copying.received,
+        packets_then=min(copying.packets_then, counters.packets),
+        received=copying.announced if copying.announced and has_caught_up else copying.received,
     )
 
 

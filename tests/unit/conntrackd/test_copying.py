@@ -64,11 +64,14 @@ def test_a_round_is_served_when_it_is_acknowledged():
     assert read(sending, 112, queued=IN_FLIGHT).served == 8
 
 
-def test_a_copy_is_complete_after_a_reading_that_began_when_the_round_was_served():
+@pytest.mark.parametrize("more_packets", [0, IN_FLIGHT], ids=["quiet", "busy"])
+def test_a_copy_is_complete_when_the_last_messages_of_the_served_round_are_handled(more_packets):
     master = Partner(is_master=True, request=1, served=HEARING.request)
     assert copying.awaits_copy(HEARING, master, 110)
     assert copying.choose_task(HEARING, master, 110, is_master=False) is Task.READ
-    complete = read(HEARING, 110, partner=master)
+    behind = read(read(HEARING, 110, partner=master, packets=5000), 110, partner=master)
+    assert copying.awaits_copy(behind, master, 110)
+    complete = read(behind, 110, partner=master, packets=behind.counters.packets + more_packets)
     assert not copying.awaits_copy(complete, master, 110)
     assert copying.choose_task(complete, master, 110, is_master=False) is None
     assert copying.awaits_copy(copying.ask_for_round(complete, 110), master, 110)
