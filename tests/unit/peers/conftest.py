@@ -40,7 +40,8 @@ def pair(monkeypatch: pytest.MonkeyPatch, reserve_port) -> Iterator[Callable[...
                 quiet=TakeoverFilter(),
             )
             host = replace(
-                Host.open(loop), rules=mock.Mock(return_value=mock.Mock(spec=Rules, **{"is_lost.return_value": False}))
+                Host.open(loop, ""),
+                rules=mock.Mock(return_value=mock.Mock(spec=Rules, **{"is_lost.return_value": False})),
             )
             one = Directors(loop, outbox.append, line_ends[number], host, plan)
             kernels[id(one.host.exchange)] = kernel = Kernel(lines, loses if number else 0)
