@@ -68,8 +68,8 @@ def test_every_sender_meets_both_the_broken_server_and_another(monkeypatch, send
     for broken in range(servers):
         master = RoundRobin(servers, broken, fault, delay)
         monkeypatch.setattr(rounds_io, "time", master)
-        first_round = {"served": 1, "kind": KINDS[fault]}
-        retries = [rounds_io._plan_retry(target, first_round) for _sender in range(senders)]
+        first_round = {"service": "", "served": 1, "kind": KINDS[fault]}
+        retries = [rounds_io._plan_retry(target, first_round, rounds_io.Patience()) for _sender in range(senders)]
         for measurement in rounds_io._run_round(retries, lambda *_round, master=master: master, 4):
             assert measurement["result"] != SERVED
             assert measurement["served"]
