@@ -55,11 +55,12 @@ class Watches:
         self._error_timeouts: dict[str, float] = {}
         self._plan_of_timeouts: Plan | None = None
         self._counted: dict[ServiceKey, Counted] = {}
+        """The kernel's counters at the last look."""
         self._examined: dict[ServiceKey, Counted] = {}
-        """The counters of the last look that judged the paths. Clients that came during a rest must count later."""
+        """The same at the last look that judged the paths, so that the clients of skipped looks still count."""
         self._has_pauses = False
         self._counting_times = [0.0, 0.0]
-        """Of the last two looks. They are the same work, so one long time shows only that this process had to wait."""
+        """How long the last two looks took. They do the same work, so a single long one only had to wait."""
         self._sampled_at = self._sampling_time = 0.0
         checker.checks.on_loaded = self._follow_checks
         self._plan_look_at_clients()

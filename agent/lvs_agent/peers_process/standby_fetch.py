@@ -40,7 +40,10 @@ class StandbyFetch:
         self._reply: messages.SuccessorPrepared | None = None
 
     def prepare(self, number: int, *, can_hand_over: bool) -> None:
-        """Tell the VRRP process when the others have set their filters and fetched."""
+        """Ask the other directors to get ready for this master's clients, and answer the VRRP process when they are.
+
+        number: that of the operator's request. can_hand_over: there are connections that they could fetch.
+        """
         self._reply = messages.SuccessorPrepared(number)
         if can_hand_over:
             self.request_fetch()

@@ -49,7 +49,10 @@ def _list_floating(document: model.Document) -> Iterator[refusals.Port]:
 
 
 def _find_ports(block: model.VrrpTrackCheck) -> set[int]:
-    """Return the ports of a tracked application, or none if it has only a unit. A web site is checked at one port."""
+    """Return the ports of a tracked application: those of its checks, its clients and its probe. A unit has none.
+
+    A web site is checked at one port, but usually serves at both of HTTP and HTTPS, so it gets these too.
+    """
     named = [getattr(check, "connect_port", None) for check in block.checks]
     ports = {port for port in (*named, block.client_port, block.probe and block.probe.port) if port}
     client_port = describe_client_port(block)

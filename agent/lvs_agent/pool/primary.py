@@ -264,7 +264,8 @@ def _choose_primary(election: Election, sightings: Mapping[str, Sighting], timeo
     if present not in sightings:
         return _choose_first(election, able, sightings, now)
     own, silence = sightings[present], now - election.histories[present].passed_at
-    is_refused = present in election.standings and present not in able
+    claims_role = present in election.standings
+    is_refused = claims_role and present not in able  # for example because its data is outdated
     if is_refused or not keeps_clients(own.role, silence, timeout):
         # Without a successor, a reset would only take a slow database from the clients that it still serves.
         return next(iter(able), present if own.is_busy else "")

@@ -182,7 +182,10 @@ class Verdicts:
         return (text, outcome) == (before.text, before.last_success)
 
     def record_late(self, name: str, condition: Condition, outcome: Outcome, seconds: float) -> None:
-        """Note what a request has got that waited longer than the check does. The verdict stays."""
+        """Note a response that came after the check's timeout. It tells a slow application from a broken one.
+
+        The timeout has already counted as a failure, so the verdict stays. Another silence says nothing new.
+        """
         before = self._states[name][condition]
         failures = before.failures
         if outcome.ok:

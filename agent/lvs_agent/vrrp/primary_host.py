@@ -114,8 +114,9 @@ def begin(stored: HostReport | None, now: float, *, was_master: bool, is_first: 
     is_first: it is the first of the directors, and so the operator's choice before any election.
     """
     record, has_peer = (stored.record, stored.has_peer) if stored else (Record(), False)
-    if was_master and record.primary != HERE:  # an agent that stores no record has elected it
+    if was_master and record.primary != HERE:  # the VIPs prove an election that the previous process did not store
         record = Record(HERE, record.term + 1)
+    # While this host was off, another may have been elected. Before any election, only the first director is sure.
     has_doubt = has_peer if record.primary else not is_first
     return Host(record, has_peer, now, may_be_outdated=has_doubt and not was_master, served_at=now)
 

@@ -168,7 +168,10 @@ class PrimaryRole:
         return {**verdicts, **dict.fromkeys(self._list_doubted(router), 1)}
 
     def detect(self, name: str) -> None:
-        """Add and remove the reasons of one instance."""
+        """Give an instance the reasons that follow from its database's role, and plan the next review of them.
+
+        A backup whose database has just begun to accept writes also takes the offer that it had to decline before.
+        """
         router = self._routers[name]
         roles = self._list_roles(router)
         if doubted := self._list_doubted(router):

@@ -548,7 +548,10 @@ class Routers:
         self.units.on_verdicts()
 
     def _read_inputs(self, router: VirtualRouter) -> object:
-        """Return all that the effect of tracking depends on. None with few routers, or with the roles of databases."""
+        """Return all that the effect of tracking depends on, so that a router with unchanged inputs can be skipped.
+
+        None: never skip it. That saves nothing with few routers, and a database's role depends on more than this.
+        """
         tracking = self.tracking
         if len(self.routers) < MANY or tracking.roles:
             return None

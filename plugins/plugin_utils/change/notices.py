@@ -181,16 +181,16 @@ def _judge_balanced(move: Move, service: Service) -> Notice:
     """Say what becomes of the connections that the old master forwards."""
     if move.cause in IN_PLACE:
         return _GO_ON
-    if service["snat"] == MASQUERADE and move.source != move.target:
+    changes_director = move.source != move.target
+    if service["snat"] == MASQUERADE and changes_director:  # the servers respond to the old master's own address
         return _BREAK
-    if service["snat"] and not _judge_forwarded(move).breaks:
-        return _GO_ON
-    if service["snat"]:
-        return Notice("will break unless idle", breaks=True)
-    if service["keywords"]["sloppy_tcp"] or (_are_linked(move) and move.source != move.target):
+    if service["snat"]:  # only conntrackd copies the translation
+        has_translations = not _judge_forwarded(move).breaks
+        return _GO_ON if has_translations else Notice("will break unless idle", breaks=True)
+    if service["keywords"]["sloppy_tcp"] or (_are_linked(move) and changes_director):
         return _GO_ON
     is_synced = all(node and node.file and node.file["syncs"] for node in (move.giver, move.taker))
-    if is_synced and move.source != move.target:
+    if is_synced and changes_director:
         return Notice("will go on, but for those that the sync daemon has not copied yet", breaks=True)
     return _BREAK
 

@@ -118,6 +118,7 @@ class _Election:
         return self._route
 
     def _find_cause(self, before: Node, after: Node) -> Cause | None:
+        """Return why the master gives the VIP up in its turn, or None if it keeps it."""
         old, new = before.find_router(self._vip), after.find_router(self._vip)
         if after.file is None or after.is_standby:
             return Cause.ELECTION
@@ -128,7 +129,8 @@ class _Election:
         if new["name"] in after.held:
             return Cause.FAULT
         running = {router["name"] for router in before.file["routers"]} if before.file else set()
-        if after.engine == "keepalived" and old["name"] == new["name"] and set(new["keywords"]["group"]) - running:
+        has_group_grown = old["name"] == new["name"] and not running.issuperset(new["keywords"]["group"])
+        if after.engine == "keepalived" and has_group_grown:
             return Cause.REGROUPING
         return Cause.RESTART if _identify(old) != _identify(new) else None
 

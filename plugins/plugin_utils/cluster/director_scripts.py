@@ -39,7 +39,10 @@ def list_destinations(scripts: object) -> list[str]:
 
 
 def skip_protected(paths: Sequence[str], scripts: object) -> list[str]:
-    """Return the paths, with its directory in place of each script that the play installs for root alone to change."""
+    """Return what the host has to examine for these scripts.
+
+    If the play installs a script for root alone to change, its present state does not matter, but its directory does.
+    """
     valid = schema.validate(_SCRIPTS, scripts or [], "director_scripts")[0]
     protected = set()
     for dest, state in map(_target, valid or ()):

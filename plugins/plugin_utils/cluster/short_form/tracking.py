@@ -80,9 +80,9 @@ def _add_defaults(reading: Reading, track: Track, *, may_yield: bool, is_service
 
 
 def adapt_to_units(reading: Reading, track: Track, units: Sequence[str]) -> Track:
-    """Return the track as one that fails open if it asks a port, or one of the units of `run`.
+    """Let a track fail open if what it checks is started by `run`: a port, or one of those units.
 
-    Those work only on the holder of the VIP, and so stand for no role.
+    Such a check can pass only after the host has got the VIP. If it failed closed, no host would ever get the VIP.
     """
     written, kind = track.written, track.kind
     has_user_decided = track.fails_open is not None or has_any(written, "yield_on_failure", "weight")

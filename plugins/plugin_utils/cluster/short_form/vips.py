@@ -240,6 +240,7 @@ def add_instance(reading: Reading, config: Block, members: Sequence[Vip], defaul
     if is_name_taken:
         instance["name"] = f"{instance['name']}_{first.label}"
     path = reading.append_block(config, "vrrp_instance", instance, first.path)
+    # A finding about the instance must name the place in the short form where the user can repair it.
     for word in instance.keys() - first.own.keys():
         reading.places[f"{path}.{word}"] = f"{reading.root}.{word}" if word in first.inherited else first.path
     for number, origin in enumerate(origins):
