@@ -86,7 +86,7 @@ def _python(root: Path, *arguments: str) -> str:
 
 def _commands(root: Path) -> dict[str, list[str]]:
     usage = _python(root, "-m", "lvs_agent", "--help")
-    names = dict.fromkeys(re.findall(r"^ +lvs-agent ([a-z]+)", usage, re.MULTILINE))
+    names = dict.fromkeys(re.findall(r"^ +lvs-agent ([a-z][a-z-]*)", usage, re.MULTILINE))
     help_texts = {name: _python(root, "-m", "lvs_agent", name, "--help") for name in names}
     chosen = {
         name: [word for each in _CHOICES.findall(text) for word in each.split(",")] for name, text in help_texts.items()
