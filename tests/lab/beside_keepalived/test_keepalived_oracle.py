@@ -43,7 +43,7 @@ OTHER_MEANING |= {"bad-regex", "peer-without-key", "shared-obstacle", "shared-wi
 OTHER_MEANING |= {"bad-track-check", "mark-shared", "ports-announced", "ports-incomplete", "ports-overlap"}
 OTHER_MEANING |= {"send-before-acquire"}
 OTHER_MEANING |= {"snat-address", "snat-obstacle", "verify-without-acquire", "dns-pool-check", "dns-pool-name"}
-OTHER_MEANING |= {"bad-run"}
+OTHER_MEANING |= {"bad-run", "conntrack-sync-unfit"}
 EXAMPLES = [
     (f"{code}.{kind}", expand_placeholders(getattr(one, kind)))
     for code in explain.codes()
