@@ -37,7 +37,7 @@ RESTART_DELAY = 5.0
 
 
 class ConntrackSync:
-    """`on_change` is called when `tell` has another result. folder: for conntrackd's files."""
+    """`on_change` is called when `make_report_fields` has another result. folder: for conntrackd's files."""
 
     def __init__(self, loop: Loop, cluster: Cluster, folder: str, on_change: Callable[[], None]) -> None:
         self._loop, self._cluster, self._folder, self._on_change = loop, cluster, folder, on_change
@@ -142,13 +142,13 @@ class ConntrackSync:
         if isinstance(result, ConntrackdError):
             self._fail(str(result))
             return
-        now, before = self._loop.now(), self.tell()
+        now, before = self._loop.now(), self.make_report_fields()
         self._copying, self._failure, self._busy_since = copying.take_counters(self._copying, result, now), "", math.inf
         is_round_open = self._copying.served != self._copying.serving
         is_starting = not self._copying.hears_partner and not self._copying.is_deaf
         interval = SHORT_INTERVAL if is_round_open or is_starting else INTERVAL
         self._loop.wake(self, now + interval, self._perform_periodic_task)
-        if self.tell() != before:
+        if self.make_report_fields() != before:
             self._on_change()
         self.update()
 
@@ -164,7 +164,7 @@ class ConntrackSync:
             return Partner()
         return Partner(peer.state.master, peer.state.conntrack_request, peer.state.conntrack_served)
 
-    def tell(self) -> tuple[int, int, str]:
+    def make_report_fields(self) -> tuple[int, int, str]:
         """Return `request`, `served` and the own addresses for this director's reports."""
         is_working = self._daemon is not None and self._copying.hears_partner and not self._hangs()
         request, served = (self._copying.request, self._copying.served) if is_working else (0, 0)

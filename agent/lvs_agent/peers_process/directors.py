@@ -477,7 +477,7 @@ class Directors:
 
     def _send_report(self, streams: Mapping[str, Stream]) -> None:
         self._sequence += 1
-        request, served, addresses = (0, 0, "") if self.conntrack is None else self.conntrack.tell()
+        request, served, addresses = (0, 0, "") if self.conntrack is None else self.conntrack.make_report_fields()
         self.cluster.here = here = replace(
             self.cluster.here,
             master=self._is_serving(),
