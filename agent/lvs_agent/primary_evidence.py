@@ -11,7 +11,7 @@ import enum
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from .failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 BYTES, TRANSACTIONS = "bytes of log", "transactions"
 MAX_STREAMS, MAX_TEXT = 64, 200

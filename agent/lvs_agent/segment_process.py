@@ -17,6 +17,7 @@ import sys
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import run_program
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import local_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.segment.observe import ObserveError, observe
 
@@ -25,7 +26,6 @@ from .ipc import messages
 from .ipc.child_loop import follow_parent
 from .loop import Loop
 from .plan import segment as plan_segment
-from .programs_io import run_program
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

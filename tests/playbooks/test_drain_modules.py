@@ -10,6 +10,7 @@ import json
 import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import target_io
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.host.ipvs_table import Row
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 from ansible_collections.lvs.cluster.plugins.modules import real_server_state, real_server_weight
@@ -17,8 +18,6 @@ from scenarios import linked_site
 from scenarios.directors import files
 from scenarios.directors.files import R1, R2, R3
 from scenarios.test_changed_members import Site
-
-from lvs_agent.failure_kind import FailureKind
 
 WEB = ServiceKey.parse("TCP 192.0.2.80:80")
 

@@ -12,7 +12,8 @@ import random
 from dataclasses import dataclass, field, replace
 from typing import Callable
 
-from lvs_agent.fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+
 from lvs_agent.vrrp import group, packet
 from lvs_agent.vrrp.events import (
     AdvertReceived,

@@ -5,9 +5,9 @@
 import contextlib
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 
 from . import linked_site
 from .directors import files

@@ -8,10 +8,10 @@ import random
 import pytest
 import yaml
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.expansion import expand
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.link.listeners_io import Listener
 from lvs_agent.tracker_process import child as tracker
 

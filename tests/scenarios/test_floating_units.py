@@ -6,8 +6,8 @@ import contextlib
 import signal
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.vrrp_process.floating_units import CHECK_GRACE, PROBATION
 
 from .directors import files

@@ -3,9 +3,9 @@
 """The agent's real processes probe and judge, and no result moves a VIP."""
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 
 from . import linked_site
 from .directors import files

@@ -20,8 +20,8 @@ from dataclasses import replace
 from typing import Callable
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import packet, trailer
 from lvs_agent.vrrp.events import (
     ConfigChanged,

@@ -3,10 +3,10 @@
 """The page in `probe` is a check of a floating IP. The request for / that takes its place only reports."""
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols.http import evaluate_response
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.peers_process import moves
 
 from .directors.files import VIP

@@ -7,12 +7,12 @@ import errno
 import itertools
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 
 from lvs_agent.checker_process import host_settings_io
 from lvs_agent.checker_process.examiner import Examiner
 from lvs_agent.dns_pool.records import Record, Response
 from lvs_agent.peers.ability import Health
-from lvs_agent.problem import make_finding
 
 from .directors import files, kernel, servers
 from .directors.cluster import Cluster

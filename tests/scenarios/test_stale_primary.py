@@ -13,12 +13,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer
 from ansible_collections.lvs.cluster.plugins.module_utils.change.views import ExpectedState
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health import engine_state
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 from unit.health.clusters import Cluster
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.primary_evidence import Lineage
 
 from . import linked_site

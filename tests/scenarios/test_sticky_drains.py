@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.ipvs import sysctls_io
 from lvs_agent.ipvs.stats import DestinationStats
 

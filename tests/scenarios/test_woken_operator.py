@@ -3,10 +3,10 @@
 """What `lvs-agent status` and the log tell of simulated directors, on either host."""
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.cli import status_text
-from lvs_agent.failure_kind import FailureKind
 
 from . import linked_site as faults
 from . import test_best_host as floating

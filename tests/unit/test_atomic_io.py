@@ -8,8 +8,7 @@ import errno
 import os
 
 import pytest
-
-from lvs_agent.atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 
 
 @pytest.mark.parametrize("name", ["file", "x" * 255])

@@ -36,6 +36,11 @@ PROCESSES = {
 }
 """Where the packages of single subjects meet: the command line, the processes, and what makes documents and plans."""
 SUBJECTS = sorted(p.name for p in AGENT.iterdir() if (p / "__init__.py").exists() and p.name not in PROCESSES)
+SHARED_WITH_SUBJECTS = {
+    *("atomic_io", "certificate", "failure_kind", "fault_cause", "network", "paths", "problems.finding"),
+    *("programs_io", "server_reason", "service_key", "signature", "state_file_io", "status_types", "text"),
+}
+"""The files of module_utils that a subject may import. None of them knows the language."""
 
 IO_MODULES = {"socket", "time", "subprocess", "select", "selectors", "asyncio", "threading", "pyroute2", "scapy", "ssl"}
 """Modules that know a clock, a socket, a process or a loop."""
@@ -119,7 +124,7 @@ def test_packages_do_not_know_the_language(package: str) -> None:
         f"{path.name}:{line}"
         for path in (AGENT / package).rglob("*.py")
         for module, _names, line in imports(path)
-        if "module_utils" in module
+        if "module_utils" in module and module.rpartition("module_utils.")[2] not in SHARED_WITH_SUBJECTS
     ]
     assert not violations
 

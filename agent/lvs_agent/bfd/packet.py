@@ -10,7 +10,7 @@ import enum
 import struct
 from dataclasses import dataclass
 
-from ..network import BFD_MULTIHOP_PORT, BFD_PORT
+from ansible_collections.lvs.cluster.plugins.module_utils.network import BFD_MULTIHOP_PORT, BFD_PORT
 
 PORT, MULTIHOP_PORT = BFD_PORT, BFD_MULTIHOP_PORT
 _FORM = struct.Struct("!BBBBIIIII")

@@ -15,13 +15,14 @@ import time
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile, parse_rows
+
 from ..control import events
 from ..link.netlink_io import Netlink, batch
 from ..link.routes_io import Routes
 from ..plan import announced
 from ..plan.parent import ANNOUNCE_DELAY
 from ..pool.idle import IdleWatch, Packets
-from ..state_file_io import StateFile, parse_rows
 from ..system.namespaces_io import inside
 from . import bird_io
 

@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
     from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
+    from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost
 
     from ..checks import scheduler
@@ -60,7 +61,6 @@ if TYPE_CHECKING:
     from ..plan.checkers import CheckKey
     from ..pool import state as pool_state
     from ..pool.idle import Packets
-    from ..state_file_io import StateFile
     from .announcements_io import Announcements
     from .dns_members import FollowedPool
     from .host_io import Host

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.script_security_io import insecure
 
 from ..checks.path_io import Paths
+from ..damaged_state import list_damage
 from ..ipc import handover_file as handover
 from ..ipc import messages
 from ..ipc.child_loop import follow_parent, freeze_heap
@@ -24,7 +25,6 @@ from ..loop import Loop
 from ..notify.scripts import Scripts
 from ..notify.supervision import Supervision
 from ..plan import script_helper
-from ..state_file_io import list_damage
 from ..system import open_files_io
 from .checker import Checker, Observers
 from .commands import Commands

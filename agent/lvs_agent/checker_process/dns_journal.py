@@ -8,12 +8,13 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile, parse_rows
+
 from ..dns_pool.absences import COMPLETE
 from ..dns_pool.members import Members, dump_member, parse_member, reconfigure
 from ..memory import match_predecessors
-from ..paths import AGENT_STATE
 from ..plan import dns_pools as plan_pools
-from ..state_file_io import StateFile, parse_rows
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

@@ -10,15 +10,15 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from ..dns_pool import absences
 from ..dns_pool.members import JOIN_WAIT, Members, MemberState, Observation, add_held, follow_selection
-from ..failure_kind import FailureKind
 from ..ipvs.table import Destination, Forward
 from ..plan import dns_pools as plan_pools
 from ..plan.checks import server_name
 from ..pool.decision import Circumstances, decide
-from ..problem import Finding, make_finding
 from .records import list_checks
 
 if TYPE_CHECKING:

@@ -14,13 +14,14 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..control import events
+from ..damaged_state import list_damage
 from ..dns_pool.absences import COMPLETE, resume_absences
 from ..dns_pool.members import Members, Observation, advance, shift_times
 from ..dns_pool.records import Query, Response, select_servers
 from ..plan import dns_pools as plan_pools
-from ..problem import Finding, make_finding
-from ..state_file_io import list_damage
 from . import dns_journal
 from .dns_journal import StoredPool
 from .dns_members import FollowedPool

@@ -9,8 +9,9 @@ import re
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..plan import group_marks
-from ..problem import Finding, make_finding
 from ..system import nftables_io
 from ..table_keeper import Done, TableKeeper
 

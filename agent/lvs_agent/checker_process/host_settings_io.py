@@ -15,10 +15,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils import paths
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health import forwarding_io
 from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from ..ipvs.table import Forward
 from ..plan.checks import service_name
-from ..problem import Finding, make_finding
 from ..system.namespaces_io import inside
 from ..system.nftables_io import INET, lacks_rules
 

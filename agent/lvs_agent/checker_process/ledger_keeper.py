@@ -23,13 +23,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import (
     Setting,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger_io import Store, Stored
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from ..control import events
+from ..damaged_state import list_damage
 from ..ipc import messages
 from ..plan.checks import destination_in
 from ..pool.state import has_weight
-from ..problem import Finding, make_finding
-from ..state_file_io import list_damage
 from .records import list_checks
 
 if TYPE_CHECKING:

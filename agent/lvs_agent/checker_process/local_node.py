@@ -19,11 +19,15 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
 
 from ..ipvs.stats import PLACEHOLDER, STATE_BACKUP
 from ..ipvs.table import Entry, Forward, Table
 from ..pool.decision import Pin
-from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

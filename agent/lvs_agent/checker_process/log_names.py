@@ -11,9 +11,10 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
+
 from ..control.events import Event
-from ..network import parse_server
-from ..service_key import ServerKey
 
 if TYPE_CHECKING:
     from ..plan.checks import Service

@@ -15,11 +15,12 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host import dr_routes_io
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile, parse_rows
 
+from ..damaged_state import list_damage
 from ..ipvs.netlink_io import CONNECTIONS
 from ..ipvs.table import Destination, Forward, ServiceKey, Table
-from ..problem import Finding, make_finding
-from ..state_file_io import StateFile, list_damage, parse_rows
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:

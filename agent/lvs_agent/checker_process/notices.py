@@ -21,9 +21,10 @@ from ..pool import events
 from ..pool import state as pool_state
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
+
     from ..checks.outcome import Outcome
     from ..plan.checks import Service
-    from ..problem import Finding
 
 SCRIPT_TIMEOUT = 300.0
 """Seconds a notify or quorum script may run."""

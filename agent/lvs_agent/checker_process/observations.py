@@ -17,14 +17,15 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
+
 from ..checks.protocols.track_file import FileCheck
 from ..checks.scheduler import is_in_grace
-from ..failure_kind import FailureKind
 from ..plan.services import avoids_limited_servers, hashes_idle_servers
 from ..pool.decision import Circumstances, Decisions
 from ..pool.errors import Errors
 from ..pool.stalls import Progress, Stalls, find_stalls
-from ..server_reason import ServerReason
 from .records import list_checks
 
 if TYPE_CHECKING:

@@ -8,9 +8,10 @@ import math
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..measure import clients
 from ..pool.piles import LOOKS, Turnover, count_looks, list_outliers
-from ..problem import Finding, make_finding
 
 if TYPE_CHECKING:
     from ..ipvs.table import ServiceKey

@@ -8,8 +8,9 @@ import logging
 import os
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
+
 from ..checks.ping_io import OptionalPingTask
-from ..state_file_io import StateFile
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context

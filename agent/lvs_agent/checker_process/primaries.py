@@ -10,16 +10,16 @@ from collections.abc import Callable, Collection, Container, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
 
 from .. import primary_advice
 from ..control import events
-from ..failure_kind import FailureKind
 from ..plan.track_checks import read_replica_signs
 from ..pool.primary import FIRST_RESULT_TIME, Election, Opinion, Sighting, choose_opinion, elect, list_awaited
 from ..primary_evidence import Role, classify_failure
-from ..problem import Finding, make_finding
-from ..service_key import ServerKey
 from ..succession import LAG_TIME, Record, Standing
 
 if TYPE_CHECKING:

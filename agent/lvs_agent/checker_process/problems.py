@@ -7,10 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from ..checks import certificates_io
 from ..checks.upstream_io import list_lost_upstreams
-from ..problem import Finding, make_finding
-from ..text import format_count
 
 if TYPE_CHECKING:
     from ..checks.context_io import Context

@@ -7,7 +7,11 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
-from ..problem import Finding, lower_to_warning, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
 
 OUTAGE_TIME = 45.0
 """Seconds after a repair in which the next deletion is to be expected. kube-proxy deletes every 30 s."""

@@ -21,13 +21,14 @@ from functools import partial
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from .. import slices
 from ..link import connections as wire
 from ..link.connections_io import open_sender
-from ..problem import Finding, make_finding
 from ..system.bpf_io import attach_filter
 from ..system.namespaces_io import inside
-from ..text import format_count
 from .stranded import Endpoint, Removals, find_open_server, list_endpoints
 
 if TYPE_CHECKING:

@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING, Callable, Protocol
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import MASK
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target, format_target
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_ports
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIGNED, Signature
 
 from ..checks.protocols.bfd import BfdCheck
@@ -20,10 +22,8 @@ from ..checks.protocols.misc import MiscCheck
 from ..checks.protocols.track_file import FileCheck
 from ..control import events
 from ..ipvs.table import Forward
-from ..network import format_ports
 from ..plan.track_checks import read_replica_signs
 from ..pool import events as pool_events
-from ..server_reason import ServerReason
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool, Weight

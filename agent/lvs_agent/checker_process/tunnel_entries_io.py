@@ -14,13 +14,14 @@ import logging
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from .. import slices
 from ..ipvs import sync, transfer
 from ..ipvs.delivery_io import Delivery
 from ..ipvs.stats import STATE_BACKUP
 from ..ipvs.sync_interface_io import find_index, open_local_sender
 from ..ipvs.table import Forward
-from ..problem import Finding, make_finding
 from ..system.namespaces_io import inside
 
 if TYPE_CHECKING:

@@ -8,10 +8,17 @@ import time
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Callable
 
-from ..certificate import CertificateRow, describe_expiry
-from ..problem import Finding, list_names, lower_to_warning, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.certificate import describe_expiry
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    list_names,
+    lower_to_warning,
+    make_finding,
+)
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CertificateRow
+
     from .outcome import Expiry
 
 Seen = Mapping[Any, Mapping[int, "Expiry"]]

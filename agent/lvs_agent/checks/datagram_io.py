@@ -13,7 +13,8 @@ import termios
 from functools import partial
 from typing import TYPE_CHECKING
 
-from ..failure_kind import FailureKind, classify_errno
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, classify_errno
+
 from .outcome import Outcome
 from .protocols.udp import trusts_silence
 from .route_io import explain_unreachable, find_route

@@ -14,7 +14,8 @@ import math
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple, Union
 
-from ..failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from .protocols.http import HttpCheck
 from .protocols.mysql import MysqlCheck
 from .protocols.pgsql import PgsqlCheck

@@ -11,7 +11,8 @@ import signal
 import subprocess
 from typing import TYPE_CHECKING
 
-from ..failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from ..system.processes_io import open_pidfd
 from ..system.run_as import Credentials, build_environment, run_as
 from .outcome import Outcome

@@ -10,7 +10,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from .stream_io import StreamCheckT_co, StreamTask
 
 if TYPE_CHECKING:

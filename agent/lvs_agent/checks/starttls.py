@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from .outcome import Conversation, Outcome, Step
 
 if TYPE_CHECKING:

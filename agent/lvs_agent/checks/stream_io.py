@@ -12,8 +12,9 @@ import socket
 import struct
 from typing import TYPE_CHECKING, TypeVar
 
-from ..failure_kind import FailureKind, classify_errno
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, classify_errno
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from .outcome import Conversation, Outcome
 from .path_io import Paths
 from .protocols import proxy

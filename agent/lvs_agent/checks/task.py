@@ -16,7 +16,8 @@ import math
 from functools import partial
 from typing import TYPE_CHECKING, Generic, NamedTuple, Protocol, TypeVar
 
-from ..failure_kind import FailureKind, classify_errno
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, classify_errno
+
 from .outcome import OUTRANKED, TOO_MANY_REQUESTS, Outcome
 from .protocols.tcp import CONNECTED
 from .scheduler import Schedule, State, extend_pause, extend_retries, may_run_early, next_state, postpone, slow_down

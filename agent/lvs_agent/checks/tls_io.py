@@ -16,7 +16,12 @@ import sysconfig
 import time
 from typing import TYPE_CHECKING
 
-from ..certificate import Certificate, describe_expiry, read_certificate
+from ansible_collections.lvs.cluster.plugins.module_utils.certificate import (
+    Certificate,
+    describe_expiry,
+    read_certificate,
+)
+
 from .outcome import MISDIRECTED, Conversation, Expiry, Outcome, Step
 from .protocols.http import HttpConversation
 

@@ -14,7 +14,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from ..failure_kind import NO_CONNECTION, FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import NO_CONNECTION, FailureKind
+
 from .datagram_io import DatagramTask
 from .outcome import Exchange, Outcome
 

@@ -13,10 +13,10 @@ from functools import partial
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, files_io, fold
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import machine, scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 
 from ..config.load import Config, Unreadable, cluster, load
 from ..config.tls_files import excuse_missing_file
-from ..text import format_count
 from .advice import list_advice
 from .commands import CommandError
 from .output import has_colour

@@ -20,11 +20,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import look_up
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import merge_causes
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding, merge_causes
 
 from ..control import unix
 from ..monitoring import problems
-from ..problem import make_finding
 from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_folded, read, require_valid
 from .commands import CommandError
 from .doctor_connections import list_hanging_connections

@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from ..checker_process.stranded import find_open_server, list_endpoints
 from ..measure.host_io import read_first_connections
 from ..plan import checks as plan_checks
-from ..problem import Finding, make_finding
-from ..text import format_count
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

@@ -21,13 +21,17 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.records import 
     name_service,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import is_hidden
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
 
 from ..ipvs.netlink_io import Ipvs
 from ..ipvs.table import Forward
 from ..measure import clients, failures
 from ..measure.host_io import Prober, add_other_port, make_path, make_result, sample_connections
 from ..measure.plan import Pool
-from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

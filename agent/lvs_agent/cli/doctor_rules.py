@@ -13,10 +13,14 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import (
     server_io,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import list_addresses
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
 
 from ..checker_process.sync_daemons import backup_only
 from ..checks.route_io import look_up_route
-from ..problem import Finding, lower_to_warning, make_finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils import signature
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count, printable
 
-from ..network import parse_server
-from ..text import format_count, printable
 from .operate import (
     DONE,
     LEFT,

@@ -9,14 +9,14 @@ import re
 import stat
 import sys
 
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain as catalogue
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, formatter, mapping, suggest, write
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import masked
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import BY_NAME
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation import explain_code
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
-from ..atomic_io import replace_file
-from ..text import octets
 from .check import choose_file, print_findings, print_skipped, read_yaml, report_foreign_file, report_other_format
 from .commands import CommandError
 from .output import data

@@ -10,8 +10,9 @@ import io
 import re
 from typing import Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE, CONTROL_SOCKET
+
 from .. import __version__
-from ..paths import CONFIG_FILE, CONTROL_SOCKET
 from .commands import COMMANDS, is_available
 from .parser import parser
 from .usage import SUMMARY

@@ -16,11 +16,11 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Callable, TypeVar
 
 from ansible_collections.lvs.cluster.plugins.module_utils import signature
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable_within
 
 from ..control import agents, unix
-from ..paths import CONFIG_FILE
 from ..pool.idle import IdleWatch, Packets
-from ..text import printable_within
 from .commands import CommandError
 from .output import has_colour
 from .parser import add_format, parse_duration, parser

@@ -14,7 +14,7 @@ import sys
 from collections.abc import Iterator
 from typing import TextIO, cast
 
-from ..text import octets, printable
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets, printable
 
 _UNPRINTABLE = re.compile(
     r"(?P<ours>\033\[(?:[0-9;]*m|[HJK]|\?(?:25|1049)[hl]))|[^ -~\n\t]+"  # colours, and what draws the screen of --watch

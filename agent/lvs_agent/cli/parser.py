@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 from typing import NoReturn
 
-from ..paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
 DEFAULT_FILE_HELP = f"(default: the running agent's file, else {CONFIG_FILE})"
 _UNITS = {

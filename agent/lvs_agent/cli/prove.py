@@ -8,8 +8,9 @@ import json
 import sys
 from collections.abc import Sequence
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from ..prove.checks_can_fail import Proof, describe_check, prove, suggest_remedy
-from ..text import format_count
 from .check import choose_file, print_skipped, read, require_valid
 from .output import has_colour
 from .parser import DEFAULT_FILE_HELP, add_format, parser

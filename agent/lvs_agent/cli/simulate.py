@@ -12,13 +12,13 @@ from ipaddress import ip_network
 from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import named_servers
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host, parse_server
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 from ..checker_process.dns_journal import add_stored_servers
-from ..network import format_host, parse_server
 from ..plan import checks as plan_checks
 from ..plan import simulated
 from ..simulate.outcome import SCHEDULERS, Outcome, outcome
-from ..text import printable
 from .check import ERRORS, OK, choose_file, print_skipped, read_any_format, require_valid
 from .commands import CommandError
 from .parser import DEFAULT_FILE_HELP, add_format, parser

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..problem import CRITICAL, Finding
-from ..text import printable
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL, Finding
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 STATES = ("OK", "WARNING", "CRITICAL", "UNKNOWN")
 """The states of a plugin. The index is its exit status."""

@@ -16,16 +16,15 @@ from typing import TYPE_CHECKING, Union
 from ansible_collections.lvs.cluster.plugins.module_utils import signature
 from ansible_collections.lvs.cluster.plugins.module_utils.check_name import name_check
 from ansible_collections.lvs.cluster.plugins.module_utils.health import moves
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason, read_reasons
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 
 from ..monitoring import problems
 from ..monitoring import status_words as words
 from ..monitoring.status_parts import read_acquisitions, read_directors, read_instances, read_units, read_vip_states
 from ..monitoring.status_tracking import describe_last
 from ..monitoring.status_words import BAD, DOUBT, GOOD, QUIET, State, duration
-from ..problem import CRITICAL
-from ..server_reason import ServerReason
-from ..text import format_count
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import (

@@ -8,8 +8,8 @@ import os
 import sys
 
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import layout
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
 
-from ..paths import CONFIG_FILE
 from .parser import parser
 
 

@@ -10,9 +10,8 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host.detach import is_locked
 from ansible_collections.lvs.cluster.plugins.module_utils.paths import INSTALL_LOCK, UNDO_SCRIPT
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, list_names, make_finding
 
-from ..problem import Finding, make_finding
 from .prepared_table import FILE
 from .prepared_table_io import answer
 

@@ -16,10 +16,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import files_io, model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.kinds import ipvs_lines
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import checks, ignored
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 from ..plan.parent import VRRP_PARTS
 from ..system import md5
-from ..text import octets
 from . import prepared_table
 from . import trial_plans as planning
 from .peer_key import check_key_file

@@ -12,10 +12,11 @@ import os
 import sys
 from collections.abc import Sequence
 
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE, OTHER_AGENTS, PID_FILE
+
 from .. import __version__
-from ..atomic_io import replace_file
 from ..ipvs.socket_io import IpvsSocket, NoIpvsError
-from ..paths import AGENT_STATE, OTHER_AGENTS, PID_FILE
 from ..system import surroundings_io
 from .prepared_table import FILE, FOLDER, MAX_FILE_SIZE, DamagedTableError, PreparedTable, digest, listing, unpack
 

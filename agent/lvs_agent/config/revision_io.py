@@ -7,9 +7,7 @@ from __future__ import annotations
 import json
 
 from ansible_collections.lvs.cluster.plugins.module_utils import signature
-from ansible_collections.lvs.cluster.plugins.module_utils.paths import REVISION_SIGNATURE_FILE
-
-from ..paths import REVISION_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import REVISION_FILE, REVISION_SIGNATURE_FILE
 
 PATH = REVISION_FILE
 

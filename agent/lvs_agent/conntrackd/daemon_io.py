@@ -15,9 +15,10 @@ from collections.abc import Collection
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Callable
 
-from ..network import CONNTRACKD_PORT
-from ..paths import SYSTEM_SEARCH_PATH
-from ..programs_io import run_program
+from ansible_collections.lvs.cluster.plugins.module_utils.network import CONNTRACKD_PORT
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import SYSTEM_SEARCH_PATH
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import run_program
+
 from ..system.addresses_io import list_addresses
 from ..system.nftables import PLAIN_INTERFACE
 from . import settings

@@ -11,7 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ..network import CONNTRACKD_PORT
+from ansible_collections.lvs.cluster.plugins.module_utils.network import CONNTRACKD_PORT
+
 from ..system.nftables import Table
 
 FILE, SOCKET, LOCK = "conntrackd.conf", "conntrackd.sock", "conntrackd.lock"

@@ -9,7 +9,8 @@ import os
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from ..atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+
 from ..system import surroundings_io
 from ..system.process_start_io import start_time
 from . import unix

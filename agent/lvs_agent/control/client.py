@@ -16,7 +16,7 @@ import struct
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable, Union
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 if TYPE_CHECKING:
     from ..loop import Loop

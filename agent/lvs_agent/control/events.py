@@ -13,10 +13,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from ..text import printable
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 if TYPE_CHECKING:
-    from ..signature import Signature
+    from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 
 @dataclass(frozen=True)

@@ -22,7 +22,8 @@ import sys
 from collections.abc import Iterator
 from typing import Callable
 
-from ..text import octets, printable, printable_lines
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets, printable, printable_lines
+
 from .events import Event
 from .keepalived_log import TAGS, KeepalivedLines
 

@@ -18,10 +18,12 @@ import zlib
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .. import signature
-from ..paths import AGENT_STATE
-from ..problem import Finding, make_finding
-from ..state_file_io import StateFile, list_damage
+from ansible_collections.lvs.cluster.plugins.module_utils import signature
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
+
+from ..damaged_state import list_damage
 
 log = logging.getLogger("lvs-agent")
 

@@ -14,9 +14,9 @@ from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
 import voluptuous as vol
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
+from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature, sign
 
-from ..network import parse_server
-from ..signature import Signature, sign
 from .client import DEFAULT_SECONDS, MAX_SECONDS
 
 Message = tuple[str, tuple[object, ...]]

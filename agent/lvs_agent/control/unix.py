@@ -19,9 +19,10 @@ import stat
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from ..paths import CONTROL_SOCKET
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONTROL_SOCKET
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..system.timeval import pack_timeout
-from ..text import octets
 from .client import Client, Handler
 
 if TYPE_CHECKING:

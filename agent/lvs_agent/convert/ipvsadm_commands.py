@@ -8,9 +8,10 @@ import getopt
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint, format_host
+
 from ..ipvs.restore import LONG, WITH_VALUE
 from ..ipvs.save import TUNNEL_FLAGS
-from ..network import format_endpoint, format_host
 from . import shell_run
 from .names import Names, is_address, parse_port
 from .shell_words import UNKNOWN, ShellError

@@ -8,7 +8,8 @@ import re
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from .names import is_address
 from .source import DIFFERENT, LOST, MEANING, OPEN, Source
 from .yaml_types import Settings

@@ -11,8 +11,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
-
-from ..text import format_count
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 
 REFUSED = "old-refused"
 MEANING = "old-meaning"

@@ -18,7 +18,8 @@ from ipaddress import ip_address
 from socket import IPPROTO_ICMP, IPPROTO_ICMPV6, IPPROTO_TCP
 from typing import TYPE_CHECKING, NamedTuple
 
-from ..network import RETAINED_LABEL
+from ansible_collections.lvs.cluster.plugins.module_utils.network import RETAINED_LABEL
+
 from ..system.nftables import keep_nat, remove_table, replace_table
 
 if TYPE_CHECKING:

@@ -14,9 +14,9 @@ from .messages import AskStatusPart, Message, Reload, Reloaded, StatusPart, Stop
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 
     from ..loop import Loop
-    from ..problem import Finding
     from .channel import Channel
 
 Handlers = Mapping[type, Callable[[Any], object]]

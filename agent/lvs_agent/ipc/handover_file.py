@@ -17,7 +17,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Callable
 
-from ..atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+
 from ..system import processes_io
 from ..system.process_start_io import start_time
 

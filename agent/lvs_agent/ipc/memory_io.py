@@ -12,7 +12,8 @@ import contextlib
 import logging
 import os
 
-from ..atomic_io import replace_file
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
+
 from ..memory import Memory
 
 log = logging.getLogger("lvs-agent")

@@ -17,13 +17,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.signature import UNSIG
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import Key, Ledger
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters, Reach
     from ..peers.relay import Relay
     from ..pool.primary import Opinion
     from ..primary_evidence import TrackedRole
-    from ..problem import Finding
     from ..succession import HostReport, Record
     from ..vrrp.fitness import Fitness, Symptom
     from ..vrrp.reasons import Reason

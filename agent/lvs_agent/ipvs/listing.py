@@ -12,11 +12,11 @@ from dataclasses import asdict
 from socket import AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+
 from lvs_agent.ipvs import save
 from lvs_agent.ipvs.stats import STATE_MASTER, Counters, Daemon, DestinationStats, Info, ServiceStats, Timeouts
 from lvs_agent.ipvs.table import F_ONEPACKET, Forward, ServiceKey
-
-from ..network import format_endpoint
 
 if TYPE_CHECKING:
     from lvs_agent.ipvs.connections import Connection

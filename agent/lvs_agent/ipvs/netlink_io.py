@@ -183,10 +183,10 @@ def load_module() -> None:
     try:
         Ipvs().close()
     except NoIpvsError:
-        from ..programs_io import NOT_STARTED, TIMED_OUT, run_program  # noqa: PLC0415 - the module is seldom missing
+        from ansible_collections.lvs.cluster.plugins.module_utils import programs_io  # noqa: PLC0415 - seldom needed
 
-        result = run_program(["modprobe", "ip_vs"])
-        if result.status in (NOT_STARTED, TIMED_OUT):
+        result = programs_io.run_program(["modprobe", "ip_vs"])
+        if result.status in (programs_io.NOT_STARTED, programs_io.TIMED_OUT):
             log.warning("modprobe ip_vs: %s", result.stderr)
     except OSError:
         return
@@ -196,9 +196,10 @@ def has_scheduler(name: str) -> bool:
     """Whether the kernel has that scheduler or a module for it; True if that cannot be determined."""
     if os.path.exists(f"/sys/module/ip_vs_{name}"):
         return True
-    from ..programs_io import NOT_STARTED, TIMED_OUT, run_program  # noqa: PLC0415 - a scheduler is seldom unknown
+    from ansible_collections.lvs.cluster.plugins.module_utils import programs_io  # noqa: PLC0415 - seldom needed
 
-    return run_program(["modprobe", "-nq", f"ip_vs_{name}"]).status in (0, NOT_STARTED, TIMED_OUT)
+    status = programs_io.run_program(["modprobe", "-nq", f"ip_vs_{name}"]).status
+    return status in (0, programs_io.NOT_STARTED, programs_io.TIMED_OUT)
 
 
 def batches(changes: Sequence[Change]) -> list[bytes]:

@@ -16,6 +16,8 @@ from ipaddress import IPv4Address
 from socket import AF_INET, AF_INET6, IPPROTO_SCTP, IPPROTO_TCP, IPPROTO_UDP, inet_pton
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+
 from lvs_agent.ipvs.table import (
     F_ONEPACKET,
     F_SCHED1,
@@ -31,8 +33,6 @@ from lvs_agent.ipvs.table import (
     Table,
     Tunnel,
 )
-
-from ..network import format_endpoint
 
 if TYPE_CHECKING:
     from _typeshed import SupportsAllComparisons

@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import NamedTuple
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 # Connection flags in the messages (IP_VS_CONN_F_*); the lowest three bits are table.Forward.
 F_NOOUTPUT = 0x0080

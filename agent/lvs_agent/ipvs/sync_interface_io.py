@@ -13,7 +13,8 @@ import struct
 import sys
 from ipaddress import ip_address
 
-from ..network import SYNC_GROUP, SYNC_PORT
+from ansible_collections.lvs.cluster.plugins.module_utils.network import SYNC_GROUP, SYNC_PORT
+
 from .stats import STATE_BACKUP, Daemon
 
 

@@ -14,7 +14,8 @@ from ipaddress import ip_address
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from ..network import SYNC_GROUP
+from ansible_collections.lvs.cluster.plugins.module_utils.network import SYNC_GROUP
+
 from ..system.bpf_io import attach_filter
 from .socket_io import SO_RCVBUFFORCE
 

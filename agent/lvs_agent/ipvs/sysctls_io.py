@@ -8,7 +8,8 @@ import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from ..paths import STICKY_MARKER
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import STICKY_MARKER
+
 from ..system.namespaces_io import inside
 
 SYNC_SOCKET_SIZE = 16 << 20

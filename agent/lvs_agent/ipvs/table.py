@@ -18,7 +18,7 @@ from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
 from typing import NamedTuple
 
 # pylint: disable-next=useless-import-alias
-from lvs_agent.service_key import ServiceKey as ServiceKey  # noqa: PLC0414 - one of the table's types
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey as ServiceKey  # noqa: PLC0414
 
 # Service flags (IP_VS_SVC_F_*). The scheduler flags mean sh-fallback, sh-port (sh) or mh-fallback, mh-port (mh).
 F_PERSISTENT = 0x0001

@@ -13,11 +13,12 @@ import struct
 from socket import AF_INET, AF_INET6, inet_pton
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from lvs_agent.ipvs import genl
 from lvs_agent.ipvs.table import F_PERSISTENT, Destination, Forward, Service, ServiceKey, Tunnel
 
 from ..system import netlink
-from ..text import octets
 
 if TYPE_CHECKING:
     from lvs_agent.ipvs.stats import Daemon, Timeouts

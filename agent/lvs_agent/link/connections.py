@@ -15,7 +15,8 @@ import struct
 from socket import AF_INET, AF_INET6, IPPROTO_TCP, IPPROTO_UDP
 from typing import NamedTuple
 
-from ..network import checksum
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
+
 from ..system import netlink
 
 SOCK_DIAG_BY_FAMILY, SOCK_DESTROY = 20, 21

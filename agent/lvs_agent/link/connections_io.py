@@ -16,8 +16,9 @@ from collections.abc import Collection, Container, Iterator, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from ..system import addresses_io, netlink, netlink_io
-from ..text import format_count
 from . import connections as wire
 from . import conntrack
 

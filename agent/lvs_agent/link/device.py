@@ -11,8 +11,9 @@ from __future__ import annotations
 import struct
 from collections.abc import Mapping
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..system.netlink import CREATE, EXCL, REQUEST, attribute, frame, nested
-from ..text import octets
 from .state import IFF_UP, Device, Raised
 
 RTM_NEWLINK, RTM_DELLINK = 16, 17

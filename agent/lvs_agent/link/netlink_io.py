@@ -18,9 +18,9 @@ from dataclasses import dataclass
 from ipaddress import ip_address
 from typing import Any, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import RETAINED_LABEL
 from pyroute2.netlink.rtnl.ifaddrmsg import ifaddrmsg
 
-from ..network import RETAINED_LABEL
 from ..system import netlink
 from . import device
 from .messages_io import message

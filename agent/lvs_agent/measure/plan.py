@@ -14,10 +14,10 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts imp
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import HALF_OPEN, HANDSHAKE, make_request
 from ansible_collections.lvs.cluster.plugins.module_utils.health import expectations
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import identify_service
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 from ..plan import checks as plan_checks
 from ..plan import probe_targets
-from ..service_key import ServiceKey
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Target

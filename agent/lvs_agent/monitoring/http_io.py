@@ -19,7 +19,7 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_add
 from typing import TYPE_CHECKING, Callable, NamedTuple
 from urllib.parse import parse_qsl, unquote
 
-from ..text import from_octets, octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, octets
 
 if TYPE_CHECKING:
     from ..loop import Loop

@@ -8,7 +8,7 @@ import enum
 from ipaddress import ip_interface
 from typing import TYPE_CHECKING
 
-from ..text import printable
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status, Vrrp

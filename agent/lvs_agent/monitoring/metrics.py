@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import TYPE_CHECKING, Callable, Literal, Union
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import SEVERITIES, split_status_rows
 from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
-from ..problem import SEVERITIES, split_status_rows
-from ..text import printable
 from .status_parts import read_announced, read_instances, read_services, read_vip_states
 
 if TYPE_CHECKING:

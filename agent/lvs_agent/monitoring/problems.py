@@ -11,10 +11,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names, list_status_rows
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    CRITICAL,
+    SEVERITIES,
+    Finding,
+    drop_covered,
+    list_names,
+    list_status_rows,
+    make_finding,
+    parse_status_row,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import READ_ONLY_TEXT, REPLICA_TEXT
 
-from ..problem import CRITICAL, SEVERITIES, Finding, drop_covered, make_finding, parse_status_row
 from . import service_problems, status_tracking
 from .status_parts import read_instances, read_services
 from .status_words import name_service

@@ -16,7 +16,8 @@ import time
 from functools import cache
 from typing import TYPE_CHECKING, Callable
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from .http_io import PROBE_PREFIX, Reply, Request, Response, make_text_response
 from .mastership_probe import PROBE_PAUSE, PROBE_TIMEOUT, Verdict, judge
 

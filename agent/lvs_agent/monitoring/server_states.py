@@ -8,10 +8,8 @@ from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.check_name import is_at_server
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import parse_kind
-
-from ..failure_kind import NO_CONNECTION
-from ..server_reason import ServerReason
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import NO_CONNECTION, parse_kind
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import ServerStatus, Service

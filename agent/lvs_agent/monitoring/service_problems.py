@@ -12,14 +12,21 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.check_name import name_check
-from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import parse_kind
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import NO_CONNECTION, parse_kind, suggest_remedy
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    CRITICAL,
+    Finding,
+    list_names,
+    lower_to_warning,
+    make_finding,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import (
+    ServerReason,
+    read_reasons,
+    read_weight_as_master,
+)
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
-from ..failure_kind import NO_CONNECTION, suggest_remedy
-from ..problem import CRITICAL, Finding, lower_to_warning, make_finding
-from ..server_reason import ServerReason
-from ..text import printable
 from .server_states import find_impairment, is_unreachable
 
 if TYPE_CHECKING:

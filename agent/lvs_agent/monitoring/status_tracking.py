@@ -7,10 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, NOT_STARTED_TEXT
-
-from ..problem import Finding, make_finding
-from ..text import printable
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Instance, Tracked

@@ -9,12 +9,15 @@ from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils import signature
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
-from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons, read_weight_as_master
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL, list_names
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import (
+    EXPLANATIONS,
+    ServerReason,
+    read_reasons,
+    read_weight_as_master,
+)
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import LEFT_OUT, REPLICA_TEXT
 
-from ..problem import CRITICAL
-from ..server_reason import EXPLANATIONS, ServerReason
 from .server_states import find_impairment
 from .status_parts import read_instances
 

@@ -15,7 +15,7 @@ import pwd
 import stat
 import termios
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 log = logging.getLogger("lvs-agent")
 

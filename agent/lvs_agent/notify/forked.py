@@ -9,7 +9,7 @@ import os
 import signal
 from typing import Callable
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 
 class ForkedCall:

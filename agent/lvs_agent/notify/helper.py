@@ -26,9 +26,10 @@ from collections import deque
 from dataclasses import dataclass, replace
 from typing import Callable, Optional
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
+
 from ..system.run_as import Credentials, build_environment, run_as
 from ..system.signal_numbers import REPORTS
-from ..text import printable
 from .forked import ForkedCall
 from .job import NOT_STARTED, TIMED_OUT, Job, Report, describe_failure
 from .mail import Outbox

@@ -20,7 +20,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from ..text import format_count, octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count, octets
 
 if TYPE_CHECKING:
     import smtplib

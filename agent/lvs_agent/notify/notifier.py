@@ -12,7 +12,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Callable
 
-from ..problem import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from .job import Job, Report
 from .pipe import Pipe, PipeSettings
 

@@ -16,8 +16,8 @@ import subprocess
 import time
 from dataclasses import dataclass
 
-from ..paths import SEARCH_PATH
-from ..text import from_octets, printable_lines
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import SEARCH_PATH
+from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, printable_lines
 
 KEPT_BYTES = 256
 FLOOD_BYTES = 1 << 20

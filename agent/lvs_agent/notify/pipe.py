@@ -16,7 +16,8 @@ from collections import deque
 from dataclasses import replace
 from typing import Callable, NamedTuple
 
-from ..problem import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from .fifo import Fifo
 from .helper import MAX_WAITING, signal_group
 from .job import Job, Report

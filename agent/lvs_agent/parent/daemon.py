@@ -21,6 +21,8 @@ import sys
 import time
 from typing import TYPE_CHECKING, Any, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from .. import KEEPALIVED, __version__
 from ..config import edits_io, prepared_table_io
 from ..config.revision_io import read_revision, read_signature
@@ -36,7 +38,6 @@ from ..monitoring.http_io import Listener
 from ..monitoring.routes_io import Routes, import_renderers
 from ..plan.monitoring import http_settings
 from ..plan.parent import ParentSettings
-from ..problem import Finding, make_finding
 from ..system import pid_files, systemd_io
 from ..system import signal_numbers as signums
 from ..system.title_io import Title, rename

@@ -19,11 +19,11 @@ import os
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE, OTHER_AGENTS
 
-from ..atomic_io import replace_file
 from ..control import agents, unix
-from ..paths import AGENT_STATE, OTHER_AGENTS
 from ..system import pid_files, surroundings_io
 from ..system.process_start_io import start_time
 from . import engines_io as engines

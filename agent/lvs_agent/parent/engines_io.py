@@ -18,10 +18,10 @@ from collections.abc import Sequence
 from typing import Callable, TypeVar
 
 from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 from ..control.agents import LOCK
 from ..system.surroundings_io import read_namespace
-from ..text import octets
 from .identity import Identity
 from .run_options import OptionError, split
 

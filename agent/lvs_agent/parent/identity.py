@@ -8,9 +8,10 @@ import os
 import re
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import PID_FILE, PID_FOLDER
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..config.prepared_table import digest
-from ..paths import PID_FILE, RUN
-from ..text import octets
 
 MAIN = "main"
 """The name of the agent that has nothing of its own: no network namespace, instance or pid file."""
@@ -34,7 +35,7 @@ class Identity(NamedTuple):
     def own_pid_file(self) -> str:
         """The pid file, unless it is the one that the agent has without an option."""
         prefix = f"{self.instance}_" if self.instance else ""
-        return "" if self.pid_file in (PID_FILE, f"{RUN}/{prefix}keepalived.pid") else self.pid_file
+        return "" if self.pid_file in (PID_FILE, f"{PID_FOLDER}/{prefix}keepalived.pid") else self.pid_file
 
 
 class Names(NamedTuple):

@@ -8,8 +8,9 @@ import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import AGENT_STATE
+
 from ..control import unix
-from ..paths import AGENT_STATE
 
 
 @dataclass(frozen=True)

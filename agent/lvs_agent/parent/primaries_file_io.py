@@ -12,9 +12,11 @@ import os
 from collections.abc import Iterator
 from typing import Any
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
+
+from ..damaged_state import list_damage
 from ..ipc import messages
-from ..problem import Finding, make_finding
-from ..state_file_io import StateFile, list_damage
 from ..succession_json import dump_record, dump_report, load_record, load_report
 
 POSITION_INTERVAL = 10.0

@@ -13,7 +13,8 @@ from collections.abc import Iterator, Sequence
 from types import SimpleNamespace
 from typing import NamedTuple
 
-from ..paths import CONFIG_FILE
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONFIG_FILE
+
 from ..system.signal_numbers import SIGNALS
 
 DEFAULT_FILE = CONFIG_FILE

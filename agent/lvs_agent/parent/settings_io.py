@@ -17,15 +17,15 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.optional_io import read_text
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import PID_FILE, PID_FOLDER
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
-from ..atomic_io import replace_file
-from ..paths import PID_FILE, RUN
 from ..plan import parent
 from ..system import pid_files
 from ..system.run_as import Credentials, build_environment
-from ..text import octets
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
@@ -142,10 +142,10 @@ def with_pid_files(planned: parent.ParentSettings, options: Options) -> Options:
     if planned.pid_name is None:
         return options
     with contextlib.suppress(OSError):  # logged when they are written
-        os.makedirs(RUN, mode=0o755, exist_ok=True)
-    defaults = {name: f"{RUN}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
+        os.makedirs(PID_FOLDER, mode=0o755, exist_ok=True)
+    defaults = {name: f"{PID_FOLDER}/{planned.pid_name}{file}.pid" for name, file in _PID_FILES.items()}
     explicit = {name: path for name, path in options.child_pid_files.items() if path}
-    pid_file = options.pid_file or f"{RUN}/{planned.pid_name}keepalived.pid"
+    pid_file = options.pid_file or f"{PID_FOLDER}/{planned.pid_name}keepalived.pid"
     return replace(options, pid_file=pid_file, child_pid_files={**defaults, **explicit})
 
 

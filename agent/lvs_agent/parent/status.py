@@ -16,10 +16,10 @@ from ..ipc.messages import AskStatusPart
 from ..monitoring import problems
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Config, Own
 
     from ..loop import Loop
-    from ..problem import Finding
     from .child import Child
 
 PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))

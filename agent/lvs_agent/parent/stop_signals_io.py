@@ -16,8 +16,9 @@ import signal
 import struct
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import from_octets, printable
+
 from ..system.signal_numbers import STOPS
-from ..text import from_octets, printable
 
 if TYPE_CHECKING:
     from ..loop import Loop

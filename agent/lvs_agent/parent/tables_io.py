@@ -9,7 +9,8 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from ..problem import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..system import nftables_io
 from ..system.nftables import change_table, keep_nat
 from ..table_keeper import TableKeeper

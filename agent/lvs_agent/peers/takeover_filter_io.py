@@ -8,7 +8,8 @@ import contextlib
 import logging
 import os
 
-from ..programs_io import TIMED_OUT, run_program
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import TIMED_OUT, run_program
+
 from ..system.nftables_io import INET, lacks_rules
 from .partition_filter import TABLE, PartitionFilter
 from .takeover_filter import TakeoverFilter

@@ -15,11 +15,12 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..ipc import messages
 from ..peers import ability, lease, trial, yielding
 from ..peers.ability import Ability, Health, Rank, Reach, Reports, Role, Unit
 from ..plan.units import Units, identify_tracked
-from ..problem import Finding, make_finding
 from ..vrrp.reasons import MAX_LEASE
 from . import comparison_texts as texts
 from . import wire

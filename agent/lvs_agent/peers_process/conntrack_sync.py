@@ -14,12 +14,13 @@ from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import CONNTRACKD_PORT
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..conntrackd import copying, settings
 from ..conntrackd.copying import Counters, Partner, Task
 from ..conntrackd.daemon_io import Conntrackd, ConntrackdError, find_path, list_own_addresses
-from ..network import CONNTRACKD_PORT
 from ..peers.returning import is_alive
-from ..problem import Finding, make_finding
 from ..system import nftables_io
 from ..table_keeper import TableKeeper
 from ..worker_io import Worker

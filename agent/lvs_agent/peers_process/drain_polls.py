@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 from ..ipc import messages
-from ..text import printable
 from . import wire
 
 if TYPE_CHECKING:

@@ -15,11 +15,12 @@ from dataclasses import dataclass, field
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
+
 from ..finishing import departure
 from ..finishing.commands import FloatingIp
 from ..finishing.departure import Action, Departure, Reset, Situation, Traffic
 from ..finishing.messages import Flow, Listing
-from ..text import format_count
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Finishing, ResetConnections

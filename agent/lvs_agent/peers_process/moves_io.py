@@ -11,12 +11,13 @@ from collections.abc import Collection, Container, Iterable, Iterator, Mapping, 
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import NOT_STARTED, run_program
+
 from ..finishing import commands
 from ..finishing.messages import Flow, Listing
 from ..link import connections_io
 from ..link.connections import Activity, Connection, find_family
 from ..link.conntrack import Translation, measure_silence
-from ..programs_io import NOT_STARTED, run_program
 from ..system import addresses_io, nftables_io
 from ..system.nftables import change_table
 

@@ -16,12 +16,12 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.facts imp
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.judge import CLIENTS_CONNECT, PORT_UNKNOWN
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from ..control import events
 from ..measure.messages import MAX_ROWS, Probing, Row, mark_pages, unmark_pages
 from ..measure.passes import Passes
 from ..peers.ability import Health
-from ..problem import Finding, make_finding
 from ..worker_io import Worker
 from . import wire
 from .probe_rounds import ROUND_TIMEOUT, Ports, Rounds

@@ -7,10 +7,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
+
 from ..peers import returning, two_masters
 from ..peers.ability import WORKING, Ability, Role
 from ..peers.one_way import Direction
-from ..problem import Finding, lower_to_warning, make_finding
 from .comparison_texts import describe_weakness
 
 if TYPE_CHECKING:

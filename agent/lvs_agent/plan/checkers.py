@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 from ..checks.endpoint import Endpoint
 from ..checks.protocols import track_file
@@ -28,7 +29,6 @@ from ..checks.protocols.track_file import FileCheck
 from ..checks.protocols.udp import PAYLOAD, UdpCheck
 from ..checks.scheduler import Schedule
 from ..checks.tls_settings import Tls
-from ..text import octets
 
 if TYPE_CHECKING:
     from ..checks.runner_io import Check

@@ -21,6 +21,8 @@ from typing import (
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 
 from ..ipvs import table as ipvs
 from ..pool import decision as pool_decision
@@ -29,8 +31,6 @@ from ..pool import weights
 from ..pool.decision import Decision, Decisions, decide
 from ..pool.drain import DrainState
 from ..pool.fail_open import Gravity
-from ..server_reason import ServerReason
-from ..service_key import ServerKey
 from . import services as plan_paths
 from .checkers import HOLD_REQUESTS, CheckKey, Real, checks_of, unsupported_settings
 from .group_marks import plan_mark_services

@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
+from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServerKey
 
 from ..dns_pool.members import MAX_WEIGHT, Member, Members, sort_members
 from ..dns_pool.records import DNS_PORT, Listing, Query, Source
 from ..ipvs.table import Destination
-from ..service_key import ServerKey
 from .checks import server_name, service_name, service_numbers
 from .real_servers import JoiningServer, LeavingServer, SharedSettings
 from .services import kernel_services

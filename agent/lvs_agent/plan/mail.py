@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
-from ..failure_kind import FailureKind
 from ..notify.mail import HOST_PLACEHOLDER, Mail, MailServer
 from ..pool import events
 from ..vrrp.events import Notice

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Callable
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 from ..checks.protocols.ftp import FtpCheck
 from ..checks.protocols.grpc import GrpcCheck
@@ -25,7 +26,6 @@ from ..checks.protocols.simpletcp import SimpletcpCheck
 from ..checks.protocols.sip import SipCheck, SipStreamCheck
 from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.tls_settings import Tls
-from ..text import octets
 
 if TYPE_CHECKING:
     from ..checks.endpoint import Endpoint

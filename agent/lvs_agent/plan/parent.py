@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import PID_FOLDER
 
-from ..paths import RUN
 from ..peers.takeover import MAX_HANDOVER_DURATION
 from . import refusals, sources
 
@@ -35,7 +35,7 @@ class ParentSettings:
     """startup, shutdown: scripts, with their time limits in seconds. reload_file: exists while the configuration is
     read. timetable: the file with the time of the next reload (reload_time_file); repeat: keep that file. report: the
     file for the findings of a reload. stop_timeout: seconds for the children to stop. pid_name: the prefix of pid files
-    in RUN, None for no such files. name: the parent's process name.
+    in PID_FOLDER, None for no such files. name: the parent's process name.
     """
 
     startup: model.Script | None = None
@@ -68,7 +68,7 @@ def plan(document: model.Document, script_user: model.UserGroup | None = None) -
     own_folder = bool(document.use_pid_dir or document.instance)
     marker = glob.reload_file
     if marker == "":
-        marker = f"{RUN}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
+        marker = f"{PID_FOLDER}/{instance}keepalived.reload" if own_folder else "/run/keepalived.reload"
     handover = MAX_HANDOVER_DURATION if glob.peer_key else 0.0
     return ParentSettings(
         startup=owned(glob.startup_script),

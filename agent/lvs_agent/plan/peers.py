@@ -12,10 +12,10 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.network import PEER_PORT, SYNC_GROUP, SYNC_PORT
 
 from ..ipvs.sync_partners import SyncPath
 from ..ipvs.table import Forward
-from ..network import PEER_PORT, SYNC_GROUP, SYNC_PORT
 from ..peers.takeover_filter import TakeoverFilter
 from ..system.nftables import PLAIN_INTERFACE
 from . import checks as plan_checks

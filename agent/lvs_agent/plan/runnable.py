@@ -15,8 +15,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.machine import Machine, Refusal
-
-from ..problem import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import Document, Script

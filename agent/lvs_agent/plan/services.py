@@ -21,9 +21,9 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.services import list_services
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 from ..ipvs import table as ipvs
-from ..text import octets
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model

@@ -15,8 +15,9 @@ from ipaddress import ip_network
 from socket import AF_INET, AF_INET6, IPPROTO_UDP
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+
 from ..ipvs import table as ipvs
-from ..network import format_endpoint
 from ..pool import state as pool_state
 from ..simulate import outcome, servers
 from .checks import Service, destination_in, entries_of, server_name

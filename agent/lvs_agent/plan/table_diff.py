@@ -8,9 +8,10 @@ from collections.abc import Collection, Iterable
 from dataclasses import astuple, dataclass
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
+
 from ..ipvs.diff import Change, Verb, diff
 from ..ipvs.table import ServiceKey
-from ..network import parse_server
 from ..pool import state
 from . import checks as plan_checks
 from . import dns_pools

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Union
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health.client_checks import describe_client_port
 
 from ..checks.endpoint import Endpoint
@@ -24,7 +25,6 @@ from ..checks.protocols.redis import RedisCheck
 from ..checks.protocols.tcp import TcpCheck
 from ..checks.protocols.udp import UdpCheck, trusts_silence
 from ..checks.protocols.upstream import UpstreamCheck
-from ..failure_kind import FailureKind
 from ..primary_evidence import Role, classify_failure
 from ..vrrp.fitness import NO_PATIENCE, Patience, make_patience
 from .checkers import Real, checks_of, unsupported_settings

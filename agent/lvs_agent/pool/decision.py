@@ -13,7 +13,8 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable, NamedTuple, Union
 
-from ..server_reason import ServerReason
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
+
 from .drain import DrainState
 from .state import MAX_WEIGHT
 from .weights import SLOW_START_STEPS, slow_start_share

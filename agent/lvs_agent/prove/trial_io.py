@@ -13,15 +13,15 @@ import time
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.files_io import read_file
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.text import printable
 
 from ..checker_process.dns_journal import add_stored_servers
 from ..checker_process.notices import default_user
 from ..checks.protocols.misc import MiscCheck
-from ..network import format_endpoint
 from ..plan import changed_checks, runnable
 from ..plan import checks as plan_checks
 from ..system.namespaces_io import inside
-from ..text import printable
 from .run_once import run_checks
 
 if TYPE_CHECKING:

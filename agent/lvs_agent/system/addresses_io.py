@@ -7,7 +7,8 @@ from __future__ import annotations
 import socket
 import struct
 
-from ..network import RETAINED_LABEL
+from ansible_collections.lvs.cluster.plugins.module_utils.network import RETAINED_LABEL
+
 from . import netlink, netlink_io
 
 _RTM_GETADDR = 22

@@ -10,7 +10,8 @@ import struct
 from ipaddress import ip_address
 from typing import NamedTuple
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from . import netlink, netlink_io
 
 NUD_FAILED, NUD_NOARP, NUD_PERMANENT = 0x20, 0x40, 0x80

@@ -13,9 +13,10 @@ import shutil
 from functools import partial
 from typing import TYPE_CHECKING
 
-from ..paths import SYSTEM_SEARCH_PATH
-from ..programs_io import run_program
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import SYSTEM_SEARCH_PATH
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import run_program
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from . import netlink, netlink_io
 from .namespaces_io import inside
 from .nftables import Table, change_table

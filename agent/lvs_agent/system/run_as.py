@@ -9,7 +9,7 @@ import os
 import pwd
 from typing import TypedDict
 
-from ..paths import SEARCH_PATH
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import SEARCH_PATH
 
 _NOT_INHERITED = ("IFS", "LD_PRELOAD", "LD_LIBRARY_PATH", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC")
 """Variables that scripts do not inherit: they are for the dynamic loader and the service manager."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Sequence
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 
 def rename(name: str) -> None:

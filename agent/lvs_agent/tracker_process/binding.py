@@ -15,9 +15,9 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from ..checks.outcome import Outcome
-from ..failure_kind import FailureKind
 from ..finishing.departure import ERROR_TIMEOUT
 from .verdicts import TIMEOUTS
 

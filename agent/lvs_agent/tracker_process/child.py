@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS, list_lone_units
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons import RUNNING_STATES, UNUSABLE_STATES
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons_io import SeenDaemons
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
 
 from ..checks import certificates_io
 from ..checks.protocols.upstream import UpstreamCheck
 from ..checks.runner_io import Runner
 from ..checks.transports import DatagramCheck
-from ..failure_kind import FailureKind
 from ..ipc import handover_file, memory_io, messages
 from ..ipc.child_loop import follow_parent, freeze_heap
 from ..link.listeners_io import list_listeners
 from ..loop import Loop
 from ..memory import Memory
-from ..network import format_endpoint
 from ..plan import track_checks
 from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
@@ -36,13 +36,13 @@ from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition, par
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 
     from ..checks.endpoint import Endpoint
     from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
     from ..ipc.channel import Channel
-    from ..problem import Finding
 
 WITHOUT_FLOOR = "\0without floor"
 """Follows the name of a check in the memory, for its verdict by the servers that pass their checks."""

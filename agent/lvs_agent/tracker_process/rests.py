@@ -11,10 +11,11 @@ from __future__ import annotations
 import functools
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from ..checks.outcome import Outcome
 from ..checks.protocols.tcp import TcpCheck
 from ..checks.protocols.udp import trusts_silence
-from ..failure_kind import FailureKind
 from . import ports_io
 
 if TYPE_CHECKING:

@@ -14,13 +14,12 @@ import socket
 from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.engine import daemons
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from jeepney.auth import BEGIN, AuthenticationError, Authenticator
 from jeepney.bus import find_system_bus
 from jeepney.bus_messages import DBus, MatchRule
 from jeepney.low_level import HeaderFields, Message, MessageType, Parser
 from jeepney.wrappers import DBusAddress, Properties, new_method_call
-
-from ..problem import Finding, make_finding
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons_io import SeenDaemons

@@ -9,8 +9,9 @@ from collections.abc import Container, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind, suggest_remedy
+
 from ..checks.outcome import Outcome
-from ..failure_kind import FailureKind, suggest_remedy
 from ..memory import match_predecessors
 from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition, QuorumCondition
 from ..primary_evidence import Lineage, Role, TrackedRole

@@ -13,7 +13,8 @@ from __future__ import annotations
 import hmac
 import struct
 
-from ..network import checksum
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
+
 from ..system import md5
 from .packet import PROTOCOL, TOS, TTL, Datagram, Discard
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import struct
 
-from ..network import checksum
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
 
 BROADCAST = b"\xff" * 6
 ALL_NODES_MAC = bytes.fromhex("333300000001")

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Union
 
 if TYPE_CHECKING:
-    from lvs_agent.fault_cause import Cause
+    from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause
 
     from .router import Settings
 

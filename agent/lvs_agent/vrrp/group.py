@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from lvs_agent.fault_cause import GROUP_FAULT, GROUP_PENDING
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import GROUP_FAULT, GROUP_PENDING
 
 from . import machine
 from .events import (

@@ -14,7 +14,7 @@ import math
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from lvs_agent.fault_cause import format_causes
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import format_causes
 
 from . import planned
 from .events import (

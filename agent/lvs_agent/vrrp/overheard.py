@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING, NamedTuple
 
-from lvs_agent.fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
 if TYPE_CHECKING:
     from .events import AdvertReceived

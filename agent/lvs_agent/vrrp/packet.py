@@ -15,8 +15,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ..network import VRRP_PROTOCOL, checksum
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.network import VRRP_PROTOCOL, checksum
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 PROTOCOL = VRRP_PROTOCOL
 TTL = 255  # RFC 9568 5.1.1.3

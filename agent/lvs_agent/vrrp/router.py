@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     # pylint: disable-next=useless-import-alias
     from dataclasses import replace as replace  # noqa: PLC0414 - for the other modules of this package
 
-    from lvs_agent.fault_cause import Cause
+    from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause
 
 LEAD = 0.0005
 """Seconds before the end of a backup's timer at which it wakes up to compute the takeover (group.rehearse)."""

@@ -15,7 +15,8 @@ import struct
 import sys
 from collections.abc import Iterable, Sequence
 
-from ..text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from .packet import PROTOCOL, TOS, TTL, Datagram, Discard, datagram4
 
 _IP_MULTICAST_ALL, _IPV6_MULTICAST_ALL = 49, 29  # linux/in.h, linux/in6.h

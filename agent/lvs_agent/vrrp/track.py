@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Optional
 
-from lvs_agent.fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
 from .router import OWNER
 

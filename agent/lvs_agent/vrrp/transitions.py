@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from lvs_agent.fault_cause import format_causes
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import format_causes
 
 from .events import Effects, Notice, Notify, RemoveAddresses
 from .router import Router, State, active_down_interval, replace

@@ -15,8 +15,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..notify.job import NOT_STARTED, TIMED_OUT, Job, describe_failure
-from ..problem import Finding, make_finding
 from ..vrrp import acquisition as machine
 from ..vrrp.acquisition import Acquisition, Effect, Event
 from ..vrrp.machine import FAREWELL_TIME

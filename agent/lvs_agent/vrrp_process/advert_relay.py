@@ -16,9 +16,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..ipc import messages
 from ..peers import relay
-from ..problem import Finding, make_finding
 from ..vrrp import packet
 from ..vrrp.router import State, active_down_interval
 from .rival_probe import encode_probe, select_vip

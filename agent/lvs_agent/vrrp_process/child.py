@@ -51,11 +51,11 @@ from .split_brain import SplitBrain
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+    from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 
     from ..ipc.channel import Channel
     from ..ipc.direct_io import DirectLine
     from ..link import state as link
-    from ..problem import Finding
 
 log = logging.getLogger("lvs-agent")
 

@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..link import state as link
-from ..problem import Finding, make_finding
 from ..vrrp.packet import vrid_of
 from ..vrrp.router import State
 from . import discards

@@ -23,9 +23,9 @@ from ansible_collections.lvs.cluster.plugins.module_utils.engine.floating_units_
     start_units,
     stop_units,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from ..notify.job import Job, describe_failure
-from ..problem import Finding, make_finding
 from ..vrrp import acquisition, handover, track
 from ..vrrp.acquisition import Acquisition, Effect, Event
 from ..vrrp.fitness import Fitness

@@ -18,8 +18,9 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+
 from ..control import events
-from ..fault_cause import Cause, CauseKind
 from ..link import state as link
 from ..link.netlink_io import Batch, Netlink, batch
 from ..vrrp import ah, handover, packet, trailer

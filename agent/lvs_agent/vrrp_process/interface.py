@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from ..fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+
 from ..link import state as link
 
 if TYPE_CHECKING:

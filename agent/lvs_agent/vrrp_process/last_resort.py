@@ -9,8 +9,9 @@ import math
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..ipc import messages
-from ..problem import Finding, make_finding
 from ..vrrp import track
 from ..vrrp.fitness import Fitness
 from ..vrrp.planned import INSISTING, LOWEST_PRIORITY

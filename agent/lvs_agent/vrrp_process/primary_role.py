@@ -15,11 +15,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import HIGHEST_PRIORITY
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from .. import primary_advice, succession
 from ..ipc import messages
 from ..primary_evidence import Role, TrackedRole, keeps_clients
-from ..problem import Finding, make_finding
 from ..succession import HostReport, Record, Standing
 from ..vrrp import primary_host
 from ..vrrp.overheard import MIN_SILENCE

@@ -8,8 +8,13 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
+
 from ..link.netlink_io import describe
-from ..problem import Finding, lower_to_warning, make_finding
 from ..vrrp.handover import Phase
 from ..vrrp.router import State
 from . import discards, interface

@@ -9,9 +9,10 @@ import logging
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+
 from ..link.connections_io import end_connections
 from ..notify.job import Job, describe_failure
-from ..problem import Finding, make_finding
 
 if TYPE_CHECKING:
     from .instance import VirtualRouter

@@ -69,7 +69,8 @@ from .sysctls import Sysctls, states_of
 from .tracking import Tracking
 
 if TYPE_CHECKING:
-    from ..fault_cause import Cause
+    from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause
+
     from ..link import state as link
     from ..loop import Loop
     from ..notify.scripts import Job

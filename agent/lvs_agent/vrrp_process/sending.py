@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import os
 
-from ..fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+
 from .interface import text
 
 SILENT_INTERVALS = 2.5

@@ -14,7 +14,8 @@ import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Callable
 
-from ..fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+
 from ..link import state as link
 from ..vrrp import ah, packet
 

@@ -17,9 +17,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames, rules
 
-from ..problem import Finding, make_finding
 from ..vrrp.batching import next_wake
 from ..vrrp.packet import vrid_of
 from .interface import text

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import URL_QUERY
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import CauseKind
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import READ_ONLY_TEXT, REPLICA_TEXT
 
-from ..fault_cause import CauseKind
 from ..ipc import messages
 from ..vrrp import track
 from ..vrrp.reasons import RULES, Condition, Reason

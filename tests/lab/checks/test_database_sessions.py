@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 import service_servers
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping, read
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.expansion import expand
 
 from lvs_agent.checks import session_io
 from lvs_agent.checks.runner_io import Runner
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 from lvs_agent.plan import track_checks
 

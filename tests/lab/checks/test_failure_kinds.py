@@ -11,8 +11,8 @@ import threading
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.prove.run_once import run_checks_once
 
 pytestmark = pytest.mark.netns(limit=60)

@@ -13,6 +13,7 @@ import subprocess
 import dns.message
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from netns import SLOWER, Host, bridge, plug
 
 from lvs_agent.checker_process import pings_io
@@ -25,7 +26,6 @@ from lvs_agent.checks.protocols.upstream import UpstreamCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
 from lvs_agent.checks.upstream_io import list_lost_upstreams
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.ipc import messages
 from lvs_agent.loop import Loop
 from lvs_agent.tracker_process.child import Tracker

@@ -9,10 +9,9 @@ import re
 import time
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import PEER_PORT
 from netns import wait
 from test_drill import VIP, Lab
-
-from lvs_agent.network import PEER_PORT
 
 pytestmark = pytest.mark.hosts
 

@@ -15,10 +15,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import PEER_PORT
 from failover_pair import FLUSH, GATE, VIP, Lab
 from netns import wait
-
-from lvs_agent.network import PEER_PORT
 
 pytestmark = pytest.mark.uml(limit=1200)
 

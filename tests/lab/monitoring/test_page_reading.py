@@ -20,13 +20,13 @@ from netns import becomes
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "unit" / "monitoring"))
 
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from test_status_page import make_status, server, service, vrrp
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.monitoring.page import frame_io
 from lvs_agent.monitoring.page.view import View
 from lvs_agent.plan.track_checks import TrackCheck, UnitCondition
-from lvs_agent.problem import make_finding
 from lvs_agent.tracker_process.verdicts import Verdicts
 
 pytestmark = pytest.mark.netns(limit=300)

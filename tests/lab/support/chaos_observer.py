@@ -13,9 +13,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
 from sharing import VIP
-
-from lvs_agent.network import checksum
 
 if TYPE_CHECKING:
     from netns import Host

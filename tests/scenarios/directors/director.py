@@ -11,11 +11,11 @@ import shutil
 import signal
 
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols.tcp import CONNECTED
 from lvs_agent.config.load import Config
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.parent import daemon, start
 from lvs_agent.parent.options import Options
 

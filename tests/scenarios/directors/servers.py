@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Models of what a director examines: real servers, ping nodes, scripts and DNS."""
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from lvs_agent.checks.task import Task
 from lvs_agent.dns_pool.records import Record, Response
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.notify.scripts import TIMED_OUT, PendingScript
 from lvs_agent.peers_process import nodes_io
 

@@ -6,7 +6,7 @@ director. It causes the fault, yields, and ends the fault.
 
 import signal
 
-from lvs_agent.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from ..directors.kernel import BACK, FRONT
 from .sites import PING_NODE, POOL_NAME, SCRIPT

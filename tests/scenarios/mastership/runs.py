@@ -6,8 +6,9 @@ import itertools
 import math
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 
 from ..directors.cluster import Cluster
 from ..directors.files import VIP

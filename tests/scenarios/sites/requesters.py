@@ -14,11 +14,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.client_probe import (
     position,
     records,
 )
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.protocols.tcp import CONNECTED
 from lvs_agent.checks.task import Task
-from lvs_agent.failure_kind import FailureKind
 
 from ..directors import kernel
 from ..directors.files import VIP

@@ -10,8 +10,9 @@ from __future__ import annotations
 import itertools
 from typing import NamedTuple
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from lvs_agent.checks.outcome import NO_ROW, Outcome
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.primary_evidence import BYTES, TRANSACTIONS, Lineage, make_position
 
 REFUSED = Outcome(False, "connection refused", kind=FailureKind.REFUSED)

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.change import judge, observer, views
-
-from lvs_agent.fault_cause import GROUP_FAULT, GROUP_PENDING
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import GROUP_FAULT, GROUP_PENDING
 
 HOLD = f"file {views.HOLD_NAME}"
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 import struct
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols import mysql, pgsql, redis
 from lvs_agent.checks.protocols.saslprep import prepare_password
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.primary_evidence import BYTES, TRANSACTIONS, Lineage, Position
 
 END = Endpoint("192.0.2.1", 3306)

@@ -12,12 +12,12 @@ import threading
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import read
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.protocols import mysql, pgsql
 from lvs_agent.checks.protocols.redis import RedisCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.primary_evidence import Role, classify_failure

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.dns import DnsCheck, encode_query
 from lvs_agent.checks.protocols.ping import PAYLOAD as ECHOED
 from lvs_agent.checks.protocols.ping import PingCheck
 from lvs_agent.checks.protocols.udp import UdpCheck
-from lvs_agent.network import checksum
 
 V4, V6 = Endpoint("192.0.2.1", 53), Endpoint("2001:db8::1", 53)
 

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.protocols.redis import RedisCheck
-from lvs_agent.failure_kind import FailureKind
 
 PASSWORD = 'se"cret\r\nFLUSHALL'
 

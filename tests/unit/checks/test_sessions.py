@@ -8,13 +8,13 @@ import select
 import socket
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks import session_io
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.redis import RedisCheck
 from lvs_agent.checks.runner_io import Runner
 from lvs_agent.checks.scheduler import Schedule
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.loop import Loop
 
 PRIMARY, REPLICA, ERROR = b"$13\r\nrole:master\r\n\r\n", b"$12\r\nrole:slave\r\n\r\n", b"-ERR no\r\n"

@@ -7,13 +7,13 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.check_name import name_check
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.pcre2_io import Expression
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.endpoint import Endpoint
 from lvs_agent.checks.protocols.http import HttpCheck, Url
 from lvs_agent.checks.protocols.mail import ImapCheck
 from lvs_agent.checks.protocols.simpletcp import SimpletcpCheck
 from lvs_agent.checks.protocols.smtp import SmtpCheck
-from lvs_agent.failure_kind import FailureKind
 
 END = Endpoint("10.0.0.1", 7)
 ROLE = SimpletcpCheck(END, b"INFO replication\r\n", Expression("role:master"))

@@ -13,6 +13,7 @@ import os
 import re
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 from monitoring.test_metrics import STATUS as MEASURED
 from test_screen import STATUS
 
@@ -27,7 +28,6 @@ from lvs_agent.notify import mail as mails
 from lvs_agent.notify.fifo import Fifo
 from lvs_agent.parent import child
 from lvs_agent.plan import own_checks as plan_own_checks
-from lvs_agent.text import octets
 
 END = Endpoint("192.0.2.1", 25)
 OLD = b"pa\xfc"

@@ -10,12 +10,12 @@ import socket
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import explain, read
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
 
 from lvs_agent import __version__
 from lvs_agent.cli import ipvs, manual, operate
 from lvs_agent.cli.commands import COMMANDS, GROUPS
 from lvs_agent.cli.main import main
-from lvs_agent.network import parse_server
 from lvs_agent.plan import table_diff
 
 NOTE = explain.explain("default-interval")

@@ -7,11 +7,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import mapping
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import director_needs
 
 from lvs_agent.checks.outcome import NO_ROW, Outcome
 from lvs_agent.checks.protocols import http
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.plan import track_checks
 from lvs_agent.tracker_process.units_io import object_path
 from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts

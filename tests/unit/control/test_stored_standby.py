@@ -9,11 +9,11 @@ import math
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import CONTROL_SOCKET
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 from lvs_agent.control import mastership_requests, requests
 from lvs_agent.control.mastership_requests import RequestsFile, find_standby_path
-from lvs_agent.paths import CONTROL_SOCKET
 
 NOON = 1_800_000_000.0
 

@@ -9,10 +9,10 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.drain import engines_io, plan, records_io
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import ServiceKey
 
 from lvs_agent.cli import doctor
-from lvs_agent.problem import make_finding
 
 ONE, TWO = Key(DRAIN, "10.0.0.1"), Key(DRAIN, "10.0.0.2")
 

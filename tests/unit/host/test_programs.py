@@ -8,8 +8,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from ansible_collections.lvs.cluster.plugins.module_utils.host.module import runner
-
-from lvs_agent.programs_io import NOT_STARTED, TIMED_OUT, run_program
+from ansible_collections.lvs.cluster.plugins.module_utils.programs_io import NOT_STARTED, TIMED_OUT, run_program
 
 
 def test_the_result_has_the_status_and_both_outputs():

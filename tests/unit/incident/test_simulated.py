@@ -9,11 +9,11 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import report
 from ansible_collections.lvs.cluster.plugins.plugin_utils.incident.times import clock
 
 from lvs_agent.control import events
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised, PlannedTakeOver, PlannedYield, Shutdown
 from lvs_agent.vrrp.router import Settings
 

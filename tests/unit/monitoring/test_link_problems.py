@@ -10,13 +10,13 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import WARNING
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL
 from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.monitoring import problems
 from lvs_agent.peers.returning import Peer, PeerState
 from lvs_agent.peers_process.status import report
 from lvs_agent.peers_process.wire import About
-from lvs_agent.problem import CRITICAL
 from lvs_agent.segment_process import Watcher
 
 NOW = 1000.0

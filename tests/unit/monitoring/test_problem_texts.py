@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.loop import Loop
@@ -13,7 +14,6 @@ from lvs_agent.monitoring import problems
 from lvs_agent.monitoring.public_status import make_public
 from lvs_agent.notify.scripts import NOT_STARTED
 from lvs_agent.plan import tracking as plan
-from lvs_agent.problem import make_finding
 from lvs_agent.vrrp.track import Tracked
 from lvs_agent.vrrp_process.child import make_plan
 from lvs_agent.vrrp_process.tracking import Tracking

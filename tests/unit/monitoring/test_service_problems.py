@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import split_status_rows
 
 from lvs_agent.monitoring import metrics, problems
-from lvs_agent.problem import split_status_rows
 
 PORTS = (80, 443, 25, 993, 8080)
 NAMES = [f"[192.0.2.80]:tcp:{port}" for port in PORTS]

@@ -10,13 +10,13 @@ from html.parser import HTMLParser
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 from lvs_agent.control import events, recent
 from lvs_agent.monitoring import mastership_probe, problems, public_status
 from lvs_agent.monitoring.page import frame_io, services
 from lvs_agent.monitoring.page.view import View
-from lvs_agent.problem import make_finding
 
 HOSTILE = "\"'></title></script><img src=x onerror=alert(1)>\x1b\u202e\udcff"
 

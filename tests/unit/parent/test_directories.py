@@ -12,6 +12,7 @@ import signal
 from pathlib import Path
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.paths import PID_FILE
 
 from lvs_agent.cli import release
 from lvs_agent.cli.operate import request_parser
@@ -19,7 +20,6 @@ from lvs_agent.control import agents, unix
 from lvs_agent.parent import directories_io
 from lvs_agent.parent.engines_io import EngineRunningError
 from lvs_agent.parent.identity import Identity, name_directories
-from lvs_agent.paths import PID_FILE
 from lvs_agent.system import surroundings_io
 from lvs_agent.system.process_start_io import start_time
 

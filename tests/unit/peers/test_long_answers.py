@@ -14,12 +14,12 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.network import SYNC_GROUP
 from linked_pair import TABLE, Kernel, line, until
 
 from lvs_agent.ipvs import sync, transfer
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.loop import Loop
-from lvs_agent.network import SYNC_GROUP
 from lvs_agent.peers_process import exchange, transfer_io
 
 COUNT = 2000

@@ -8,9 +8,9 @@ import json
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils.client_probe.records import Symptom
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view import State, read_view
 
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.measure.messages import Probing, Result, Row
 from lvs_agent.peers_process import wire
 

@@ -8,12 +8,12 @@ from dataclasses import replace
 
 import pages
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
 
 from lvs_agent.pool.decision import RULES, Circumstances, Pin, decide
 from lvs_agent.pool.drain import DrainState
 from lvs_agent.pool.state import Pool, Server, Verdict, begin_slow_start, initial_state, step, with_load
 from lvs_agent.pool.weights import LoadEffect
-from lvs_agent.server_reason import ServerReason
 
 A, B, C = (Server(name, 100, checks=frozenset({"check"})) for name in "abc")
 POOL, INHIBITING = Pool((A, B, C)), Pool((replace(A, inhibit=True), B, C))

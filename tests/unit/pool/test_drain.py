@@ -15,13 +15,13 @@ from ansible_collections.lvs.cluster.plugins.module_utils.drain.last_server impo
     find_refusal,
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.drain.ledger import DRAIN, Key, Period
+from ansible_collections.lvs.cluster.plugins.module_utils.network import parse_server
 from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.checker_process import maintenance_io
 from lvs_agent.checker_process.drains import Drains
 from lvs_agent.control import requests
 from lvs_agent.ipvs.table import F_SCHED1, Destination, Forward
-from lvs_agent.network import parse_server
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool.decision import Circumstances, decide
 from lvs_agent.pool.drain import DrainState

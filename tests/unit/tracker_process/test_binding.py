@@ -3,9 +3,9 @@
 """Where a tracked check connects when nothing listens on 127.0.0.1, and what counts while it cannot connect at all."""
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 
 from lvs_agent.checks.outcome import Outcome
-from lvs_agent.failure_kind import FailureKind
 from lvs_agent.plan.track_checks import Places
 from lvs_agent.tracker_process.binding import FIRST_MEMORY, Binding, Sockets, follow
 

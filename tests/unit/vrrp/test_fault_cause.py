@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change.observer import _describe_faults
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.overheard import are_failed_checks
 from lvs_agent.vrrp.track import Tracked, effective
 

@@ -14,9 +14,9 @@ from typing import Any
 
 import pages
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 from scenarios.directors.processes import LoneLoop
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.ipc import messages
 from lvs_agent.vrrp import arbiter, group, machine
 from lvs_agent.vrrp.events import (

@@ -8,8 +8,8 @@ import itertools
 from dataclasses import replace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import group, machine
 from lvs_agent.vrrp.events import (
     EVENTS,

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp.track import Tracked, effective
 
 from .test_plan_vrrp import one

@@ -7,8 +7,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
 
-from lvs_agent.fault_cause import Cause, CauseKind
 from lvs_agent.vrrp import machine
 from lvs_agent.vrrp.events import FaultCleared, FaultRaised, Startup
 from lvs_agent.vrrp.router import State, create

@@ -7,7 +7,7 @@ from __future__ import annotations
 import itertools
 import re
 
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
 TLS_ALERT = b"\x15\x03"
 _MASK = b"********"

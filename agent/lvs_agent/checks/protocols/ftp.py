@@ -11,7 +11,8 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..tls_settings import TlsCheck
 from .dialogue import ANY, Dialogue, Turn
 

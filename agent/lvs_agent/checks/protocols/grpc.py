@@ -11,8 +11,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from ...network import format_endpoint
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import Conversation, Outcome
 from ..tls_settings import TlsCheck
 from .http import Headers, list_http2_fields

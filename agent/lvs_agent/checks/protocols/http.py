@@ -18,8 +18,9 @@ from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING
 
-from ...network import format_endpoint
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_endpoint
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import extract_server_name
 from .excerpt import TLS_ALERT

@@ -9,13 +9,13 @@ import re
 from collections.abc import Sequence
 from typing import Protocol
 
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
 from h2 import events
 from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.exceptions import H2Error
 from h2.settings import SettingCodes, Settings
 
-from ...failure_kind import FailureKind
 from ..outcome import Conversation, Outcome, Step
 
 logging.getLogger("hpack").setLevel(logging.WARNING)  # its debug lines have the values of headers

@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import TlsCheck
 

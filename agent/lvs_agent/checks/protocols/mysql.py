@@ -20,8 +20,9 @@ import struct
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
-from ...failure_kind import FailureKind
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import NO_ROW, Conversation, Outcome, Step
 from ..starttls import Upgradable
 from ..tls_settings import Tls, TlsCheck

@@ -20,10 +20,11 @@ import struct
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ...primary_evidence import BYTES, Lineage, Position
 from ...system import md5
-from ...text import octets
 from ..outcome import NO_ROW, Conversation, Outcome, Step
 from ..starttls import Upgradable
 from ..tls_settings import Tls, TlsCheck

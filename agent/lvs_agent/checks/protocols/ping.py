@@ -13,8 +13,9 @@ from dataclasses import dataclass
 from socket import AF_INET6, IPPROTO_ICMP, IPPROTO_ICMPV6
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
-from ...network import checksum
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.network import checksum
+
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:

@@ -15,9 +15,10 @@ import struct
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ...system import md5
-from ...text import octets
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:

@@ -8,9 +8,10 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ...primary_evidence import BYTES, Lineage, Position
-from ...text import octets
 from ..outcome import Conversation, Outcome, Step
 from ..tls_settings import TlsCheck
 from .dialogue import MAX_REPLY_SIZE

@@ -9,9 +9,10 @@ import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
-from ...network import format_host
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import Conversation, Exchange, Outcome, Step
 from ..tls_settings import TlsCheck
 

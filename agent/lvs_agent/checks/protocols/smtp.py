@@ -10,7 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...text import octets
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
+
 from ..outcome import Conversation, Outcome, Step
 from .excerpt import describe_wrong_response
 

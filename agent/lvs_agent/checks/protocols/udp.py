@@ -7,7 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...failure_kind import FailureKind
+from ansible_collections.lvs.cluster.plugins.module_utils.failure_kind import FailureKind
+
 from ..outcome import Exchange, Outcome
 
 if TYPE_CHECKING:

@@ -11,10 +11,10 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Callable
 
+from ansible_collections.lvs.cluster.plugins.module_utils.atomic_io import replace_file
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
-from ...atomic_io import replace_file
-from ...text import octets
 from ..status_parts import read_instances
 from . import as_json, checker, vrrp
 from .checker import file_name

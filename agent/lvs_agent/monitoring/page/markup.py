@@ -10,7 +10,8 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ...text import octets, printable
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets, printable
+
 from ..status_words import BAD, DOUBT, GOOD, QUIET, State
 
 MAX_TEXT_LENGTH = 500

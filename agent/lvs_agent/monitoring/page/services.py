@@ -11,8 +11,8 @@ from urllib.parse import quote
 
 from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import read_reasons
 from ansible_collections.lvs.cluster.plugins.module_utils.service_key import list_drain_names
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
-from ...text import octets
 from ..status_words import (
     BAD,
     DOUBT,
@@ -34,8 +34,7 @@ from .markup import RANKS, Html, badge, compare, count, join, make_id, note, tab
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils import status_types
-
-    from ...server_reason import ServerReason
+    from ansible_collections.lvs.cluster.plugins.module_utils.server_reason import ServerReason
 
 MAX_SERVICES, MAX_SERVERS = 50, 300
 """The most on one page; the filter finds the others."""

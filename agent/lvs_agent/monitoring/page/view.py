@@ -6,7 +6,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ...problem import CRITICAL, parse_status_row, split_status_rows
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    CRITICAL,
+    parse_status_row,
+    split_status_rows,
+)
+
 from ..status_parts import read_directors, read_instances
 from ..status_words import BAD, DOUBT, State, describe_serving, duration, judge_overall
 from . import directors, services

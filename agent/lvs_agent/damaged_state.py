@@ -1,17 +1,16 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of stored state, whose rule the agent shares with the collection's modules."""
+"""Reports damaged files of stored state. module_utils/state_file_io.py has the rule for them."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile, parse_rows
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
-from .problem import Finding, make_finding
-
-__all__ = ["StateFile", "list_damage", "parse_rows"]
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
 
 
 def list_damage(*files: StateFile[Any] | None) -> Iterator[Finding]:
