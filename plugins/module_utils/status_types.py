@@ -113,6 +113,8 @@ class Tracker(LastRun, ProcessCount):
 class _InstanceOptions(TypedDict, total=False):
     refused_addresses: dict[str, str]
     """The virtual addresses that the kernel has refused to set, each with the error."""
+    rival: str
+    """Only if a master sees another host with its VIP: the likely cause, and the remedy."""
 
 
 class Instance(_InstanceOptions):
@@ -523,7 +525,12 @@ class Director(Readiness):
     connections_taken: int
 
 
-class Share(TypedDict):
+class _ShareOptions(TypedDict, total=False):
+    other_masters: list[str]
+    """The linked directors that are MASTER of its virtual router beside this one."""
+
+
+class Share(_ShareOptions):
     """A shared address. Parts of the clients are from 0 to 1. `broken`: the kernel refuses what sharing needs."""
 
     instance: str

@@ -195,11 +195,9 @@ def test_two_linked_masters_share_and_are_reported(world):
     world.nodes["d2"].dropped.add("adverts")
     world.run(10)
     assert find_serving(world) == {"d1", "d2", "d3"}
-    assert [one.list_codes("peers") for one in world.machines.values()] == [
-        ["two-masters"],
-        ["two-masters"],
-        [],
-    ]
+    rows = [one.read_status()["problems"] for one in world.machines.values()]
+    reports = [[row["severity"] for row in problems if row["code"] == "two-masters"] for problems in rows]
+    assert reports == [["warning"], ["warning"], []]
 
 
 @pytest.mark.parametrize("delay", [0.0, 0.2, 0.4, 0.6, 0.8])

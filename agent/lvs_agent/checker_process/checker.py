@@ -48,11 +48,11 @@ from .table_writer import TableWriter, list_keys
 from .verdicts import Verdicts
 
 if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.drain.named_servers import Target
     from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
     from ansible_collections.lvs.cluster.plugins.module_utils.state_file_io import StateFile
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost
 
     from ..checks import scheduler
     from ..checks.outcome import Outcome
@@ -448,9 +448,9 @@ class Checker:
     def _write_all(self) -> None:
         self.writer.write_all()
 
-    def status(self) -> str:
-        """The status of all checks and pools, as JSON."""
-        rest: CheckerHost = {
+    def status(self) -> status_types.Checker:
+        """Return the checker's part of the status."""
+        rest: status_types.CheckerHost = {
             "counters": {
                 "changes": self.table.counters["changes"],
                 "refused": self.table.counters["refused"],
@@ -480,11 +480,10 @@ class Checker:
             rest["refused"] += [announced["refused"]] if announced["refused"] else []
         pools = ((service, self.states[name]) for name, service in self.plan.services.items())
         results = self.runner.results()
-        return checker_status.report(
+        services = checker_status.list_services(
             pools,
             results,
             self.pools.loads,
-            rest,
             now=self.loop.now(),
             decide=self.writer.decide_servers,
             histories=self.pools.history.services,
@@ -492,3 +491,4 @@ class Checker:
             dns_pools=self.dns.status(),
             suspended=self.checks.presence.suspended if self.checks.presence else (),
         )
+        return {"services": services, **rest}

@@ -1,13 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checker child's status as JSON, and its log lines. No I/O."""
+"""The checker child's status, and its log lines. No I/O."""
 
 from __future__ import annotations
 
-import functools
-import json
 from collections.abc import Collection, Hashable, Iterable, Mapping
-from json.encoder import encode_basestring_ascii as _quoted
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Callable, Protocol
 
@@ -26,7 +23,7 @@ from ..plan.track_checks import read_replica_signs
 from ..pool import events as pool_events
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import CheckerHost, DnsPool, Pool, Weight
+    from ansible_collections.lvs.cluster.plugins.module_utils import status_types
 
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
@@ -35,11 +32,11 @@ if TYPE_CHECKING:
     from ..plan.checks import Service
     from ..plan.requested import Overrides
     from ..pool import state as pool_state
-    from ..pool.decision import Decision, Decisions
+    from ..pool.decision import Decisions
     from .history import ServerHistory
     from .loads import Loads
 
-_JSON_BOOLEANS = {True: "true", False: "false"}
+_ServerOfService = tuple[str, Hashable]
 _METHODS = {Forward.MASQ: "NAT", Forward.DR: "DR", Forward.TUN: "TUN"}
 
 
@@ -50,58 +47,62 @@ class Decide(Protocol):
         """Return what the servers of a service get."""
 
 
-def report(
+def list_services(
     pools: Iterable[tuple[Service, pool_state.State]],
     results: Iterable[tuple[CheckKey, State, LastAttempt | None]],
     loads: Loads,
-    rest: CheckerHost,
     *,
     now: float,
     decide: Decide,
     histories: Mapping[str, Mapping[str, ServerHistory]] = MappingProxyType({}),
     count_rise: Callable[[CheckKey], int] = lambda _key: 1,
     suspended: Collection[str] = (),
-    dns_pools: Mapping[str, DnsPool] = MappingProxyType({}),
-) -> str:
-    """The JSON of status_types.Checker.
+    dns_pools: Mapping[str, status_types.DnsPool] = MappingProxyType({}),
+) -> list[status_types.Service]:
+    """Return the rows of the services, with their servers and checks.
 
-    rest: the keys besides `services`.
     histories: by service and server. count_rise: the successes that a failed check needs.
     suspended: the services whose checks rest because of ha_suspend.
-
-    The JSON is built as text: for 10,000 servers that takes half the time, during which no check runs.
     """
-    checks: dict[tuple[str, Hashable], list[str]] = {}
-    failures: dict[tuple[str, Hashable], list[LastAttempt | None]] = {}
+    checks: dict[_ServerOfService, list[status_types.Check]] = {}
+    failures: dict[_ServerOfService, list[LastAttempt | None]] = {}
     for key, state, last in results:
         if not state.up:
             failures.setdefault((key.service, key.server), []).append(last)
-        rise = 1 if state.up or not state.has_run else count_rise(key)
-        checks.setdefault((key.service, key.server), []).append(_check(key.check, state, last, now, rise))
-    services = ",".join(
-        _service(
-            service,
-            state,
-            checks,
-            decide,
-            loads,
-            histories={key: _history(each, now) for key, each in histories.get(service.name, {}).items()},
-            replicas=_list_replicas(service, failures),
-            is_suspended=service.name in suspended,
-            dns_pool=dns_pools.get(service.name),
-        )
-        for service, state in pools
-    )
-    return f'{{"services":[{services}],{_json(rest)[1:]}'
+        rise = count_rise(key) if state.has_run and not state.up else 1
+        checks.setdefault((key.service, key.server), []).append(_describe_check(key.check, state, last, now, rise))
+
+    rows = []
+    for service, pool in pools:
+        servers = _list_servers(service, pool, decide)
+        replicas, history_of = _list_replicas(service, failures), histories.get(service.name, {})
+        for server in servers:
+            name = server["name"]
+            server["checks"] = checks.get((service.name, name), [])
+            if name in replicas:
+                server["standby"] = True
+            if name in history_of:
+                _add_history(server, history_of[name], now)
+            if service.pool.load_settings is not None and (load := loads.status(service, name)):
+                server["load"] = load
+        row = _describe_service(service, pool, servers)
+        if service.name in dns_pools:
+            row["dns_pool"] = dns_pools[service.name]
+        if service.name in suspended:
+            row["suspended"] = True
+        rows.append(row)
+    return rows
 
 
-def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> list[Weight]:
+def list_weights(weights: Overrides, signatures: Mapping[Target, Signature]) -> list[status_types.Weight]:
     """Return the rows of the run-time weights."""
-    rows: list[Weight] = [{"server": format_target(target), "weight": weight} for target, weight in weights.items()]
+    rows: list[status_types.Weight] = [
+        {"server": format_target(target), "weight": weight} for target, weight in weights.items()
+    ]
     return [signatures.get(target, UNSIGNED).add_to(row) for target, row in zip(weights, rows)]
 
 
-def _list_replicas(service: Service, failures: Mapping[tuple[str, Hashable], list[LastAttempt | None]]) -> set[str]:
+def _list_replicas(service: Service, failures: Mapping[_ServerOfService, list[LastAttempt | None]]) -> set[str]:
     """Return the servers that are down only by the response of a standby. failures: by service and server."""
     replicas, signs = set(), read_replica_signs(service.block)
     if any(signs):
@@ -112,120 +113,107 @@ def _list_replicas(service: Service, failures: Mapping[tuple[str, Hashable], lis
     return replicas
 
 
-def _json(value: object) -> str:
-    return json.dumps(value, separators=(",", ":"))
-
-
-def _service(
-    service: Service,
-    state: pool_state.State,
-    checks: Mapping[tuple[str, Hashable], list[str]],
-    decide: Decide,
-    loads: Loads,
-    *,
-    histories: Mapping[str, str],
-    replicas: Collection[str],
-    is_suspended: bool,
-    dns_pool: DnsPool | None,
-) -> str:
-    pool = service.pool
-    decisions, as_master = decide(service), None
-    servers = []
-    for server in pool.servers:
-        key = server.key
-        decision = _decision(decisions[key])
-        if ServerReason.LOCAL_NODE in decisions[key].reasons:
-            as_master = as_master or decide(service, as_master=True)
-            decision += f'"weight_as_master":{_json(as_master[key].weight)},'
-        override = "" if server.override is None else f'"runtime_weight":{server.override},'
-        backup = '"backup":true,' if server.backup else ""
-        standby = '"standby":true,' if key in replicas else ""
-        name = service.real_servers[str(key)].snmp_name
-        label = f'"label":{_quoted(name)},' if name else ""
-        servers.append(
-            f'{{"name":{_quoted(str(key))},"alive":{_JSON_BOOLEANS[state.server_states[key].up]},'
-            f'"held":{_JSON_BOOLEANS[key in state.held]},"configured_weight":{server.weight},{decision}'
-            f"{label}{backup}{standby}{override}{_load(service, str(key), loads)}{histories.get(str(key), '')}"
-            f'"checks":[{",".join(checks.get((service.name, key), ()))}]}}'
-        )
-    head: Pool = {
+def _describe_service(
+    service: Service, state: pool_state.State, servers: list[status_types.ServerStatus]
+) -> status_types.Service:
+    pool, block = service.pool, service.block
+    methods = {service.destinations[key].forward for key in service.real_servers}
+    row: status_types.Service = {
         "name": service.name,
         "quorum": pool.quorum,
         "hysteresis": pool.hysteresis,
         "quorum_up": state.quorum_up,
         "weight_sum": state.sum,
         "sorry_server": None if pool.sorry is None else {"name": str(pool.sorry), "in": state.sorry_in},
+        "method": "+".join(sorted(_METHODS[method] for method in methods)),
+        "servers": servers,
     }
     if pool.failover_threshold is not None:
-        head["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
+        row["backup_pool"] = {"in": state.backup_in, "threshold": pool.failover_threshold}
     if service.services:
-        head["key"] = str(service.services[0].key)
-        head["scheduler"] = service.services[0].scheduler
-    methods = {service.destinations[key].forward for key in service.real_servers}
-    head["method"] = "+".join(sorted(_METHODS[method] for method in methods))
+        row["key"] = str(service.services[0].key)
+        row["scheduler"] = service.services[0].scheduler
     if service.label:
-        head["label"] = service.label
-    if dns_pool is not None:
-        head["dns_pool"] = dns_pool
+        row["label"] = service.label
     if pool.has_one_primary:
-        head["one_primary"] = True
+        row["one_primary"] = True
     if pool.floor_count:
-        head["floor"] = pool.floor_count
-    if is_suspended:
-        head["suspended"] = True
-    block = service.block
+        row["floor"] = pool.floor_count
     if block.ports:
-        head["ports"] = f"{block.ports_protocol} {block.ports_address} ports {format_ports(block.list_port_ranges())}"
-    return f'{_json(head)[:-1]},"servers":[{",".join(servers)}]}}'
+        row["ports"] = f"{block.ports_protocol} {block.ports_address} ports {format_ports(block.list_port_ranges())}"
+    return row
 
 
-@functools.lru_cache(maxsize=1024)
-def _decision(decision: Decision) -> str:
-    weight, limit, reasons = decision
-    keys: dict[str, object] = {
-        "weight": weight,
-        "reasons": [reason.value for reason in reasons],
-        "slow_start": ServerReason.SLOW_START in reasons,
-    }
-    if limit:
-        keys["limit"] = limit
-    if ServerReason.DRAINED in reasons:
-        keys["drained"] = True
-    return f"{_json(keys)[1:-1]},"
+def _list_servers(service: Service, state: pool_state.State, decide: Decide) -> list[status_types.ServerStatus]:
+    """Return the rows of a service's servers with their weights, but still without their checks."""
+    decisions, decisions_as_master = decide(service), None
+    rows = []
+    for server in service.pool.servers:
+        name = str(server.key)
+        weight, limit, reasons = decisions[server.key]
+        row: status_types.ServerStatus = {
+            "name": name,
+            "alive": state.server_states[server.key].up,
+            "held": server.key in state.held,
+            "configured_weight": server.weight,
+            "weight": weight,
+            "reasons": [reason.value for reason in reasons],
+            "slow_start": ServerReason.SLOW_START in reasons,
+            "checks": [],
+        }
+        if limit:
+            row["limit"] = limit
+        if ServerReason.DRAINED in reasons:
+            row["drained"] = True
+        if ServerReason.LOCAL_NODE in reasons:
+            decisions_as_master = decisions_as_master or decide(service, as_master=True)
+            row["weight_as_master"] = decisions_as_master[server.key].weight
+        if label := service.real_servers[name].snmp_name:
+            row["label"] = label
+        if server.backup:
+            row["backup"] = True
+        if server.override is not None:
+            row["runtime_weight"] = server.override
+        rows.append(row)
+    return rows
 
 
-def _load(service: Service, server: str, loads: Loads) -> str:
-    """The weight share by a server's load agent, if it has one."""
-    load = loads.status(service, server) if service.pool.load_settings is not None else None
-    return "" if load is None else f'"load":{_json(load)},'
-
-
-def _history(history: ServerHistory, now: float) -> str:
-    text = f'"since_seconds":{now - history.since:.3f},"transitions":{history.transitions},'
+def _add_history(server: status_types.ServerStatus, history: ServerHistory, now: float) -> None:
+    server["since_seconds"] = round(now - history.since, 3)
+    server["transitions"] = history.transitions
     if history.failure is not None:
-        at, check, result = history.failure
-        text += f'"last_failure":{{"check":{_quoted(check)},"text":{_quoted(result)},"age":{now - at:.3f}}},'
-    return text + '"flapping":true,' if history.is_flapping(now) else text
+        failed_at, check, result = history.failure
+        server["last_failure"] = {"check": check, "text": result, "age": round(now - failed_at, 3)}
+    if history.is_flapping(now):
+        server["flapping"] = True
 
 
-def _check(check: Check, state: State, last: LastAttempt | None, now: float, rise: int) -> str:
-    row = (
-        f'{{"check":"{check.name}","target":{_quoted(_target(check))},"up":{_JSON_BOOLEANS[state.up]},'
-        f'"has_run":{_JSON_BOOLEANS[state.has_run]},"failures":{state.failures},"next":{state.due - now:.3f}'
-    )
+def _describe_check(check: Check, state: State, last: LastAttempt | None, now: float, rise: int) -> status_types.Check:
+    row: status_types.Check = {
+        "check": check.name,
+        "target": _describe_target(check),
+        "up": state.up,
+        "has_run": state.has_run,
+        "failures": state.failures,
+        "next": round(state.due - now, 3),
+    }
     if rise > 1:
-        row += f',"successes":{state.successes},"rise":{rise}'
+        row["successes"], row["rise"] = state.successes, rise
     if last is None:
-        return row + "}"
-    outcome, at, duration = last
-    text = f'"text":{_quoted(outcome.text)},"age":{now - at:.3f},"took":{duration:.6f}'
+        return row
+    outcome, ended_at, duration = last
+    row["ok"], row["text"] = outcome.ok, outcome.text
+    row["age"], row["took"] = round(now - ended_at, 3), round(duration, 6)
     if not outcome.ok:
-        text += f',"kind":"{outcome.kind.value}"' + (f',"status":{outcome.status}' if outcome.status else "")
-        text += ',"expired":true' if outcome.expiry is not None and outcome.expiry.has_failed else ""
-    return f'{row},"ok":{_JSON_BOOLEANS[outcome.ok]},{text}}}'
+        row["kind"] = outcome.kind.value
+        if outcome.status:
+            row["status"] = outcome.status
+        if outcome.expiry is not None and outcome.expiry.has_failed:
+            row["expired"] = True
+    return row
 
 
-def _target(check: Check) -> str:
+def _describe_target(check: Check) -> str:
     """An address and port, a file, a BFD session, or a command without its arguments, which may be passwords."""
     if isinstance(check, MiscCheck):
         return " ".join([check.argv[0], *(MASK for _word in check.argv[1:])])

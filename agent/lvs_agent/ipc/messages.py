@@ -76,7 +76,7 @@ class AskStatusPart(Message):
 
 @dataclass(frozen=True)
 class StatusPart(Message):
-    """A child's part of the status: an object, or text that is already JSON."""
+    """A child's part of the status, of values that JSON can hold."""
 
     number: int
     part: object

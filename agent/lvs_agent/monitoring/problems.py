@@ -23,7 +23,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding impor
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.status_types import READ_ONLY_TEXT, REPLICA_TEXT
 
-from . import service_problems, status_tracking
+from . import service_problems, status_tracking, two_masters
 from .status_parts import read_instances, read_services
 from .status_words import name_service
 
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
     """The findings that the processes have reported and those that follow from the status, the critical ones first."""
     problems: list[Finding] = []
-    for source in (_of_parent, _of_vrrp, _of_link, _of_segment, _of_checker):
+    for source in (_of_parent, _of_vrrp, two_masters.list_problems, _of_link, _of_segment, _of_checker):
         try:
             problems.extend(source(status))
         except (LookupError, TypeError, AttributeError) as error:  # the rest of the status is still needed
@@ -48,7 +48,7 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
             problems.append(make_finding("status-incomplete", "", text))
     reported = _prefer_certificates([_complete(problem, status) for problem in reported], status)
     problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
-    if any(problem.code == "two-masters" for problem in (*problems, *reported)):
+    if any(problem.code == two_masters.CODE for problem in problems):
         problems = [problem for problem in problems if (problem.code, problem.subject) != ("segment", "split-brain")]
     named = dict.fromkeys(problem.name_subject() for problem in (*problems, *reported))
     return sorted(named, key=lambda one: (SEVERITIES.index(one.severity), one.code != "certificate-expired"))
@@ -80,12 +80,6 @@ def _complete(problem: Finding, status: Status) -> Finding:
     """Add to a report of the VRRP process what the rest of the status knows of its cause."""
     if problem.code in status_tracking.CONSEQUENCES and (instance := read_instances(status).get(problem.subject)):
         return status_tracking.add_failures(problem, instance)
-    peers = status.get("peers")
-    if problem.code == "two-masters" and problem.severity == CRITICAL and peers:
-        for name, director in (peers.get("directors") or {}).items():
-            if problem.subject in director.get("both_master", ()):
-                rival = f"the director {name} is MASTER of {problem.subject} too: "
-                return problem._replace(cause=rival + problem.cause.removeprefix(rival))
     return problem
 
 
@@ -163,9 +157,6 @@ def _of_link(status: Status) -> Iterator[Finding]:
         if director["answers"] and director.get("other_revision_seconds", 0) > 300:  # longer than a play takes
             text = f"the director {name} has another revision of the cluster, {director['revision']}"
             yield make_finding("revision-differs", name, text)
-        for router in director.get("both_master", ()):
-            text = f"the director {name} is MASTER of {router} too: adverts do not arrive"
-            yield make_finding("two-masters", router, text)
     if peers.get("key", "ok") != "ok":
         yield make_finding("link-no-key", "", f"there is no link to the other directors: {peers['key']}")
     if peers.get("port", "ok") != "ok":

@@ -8,7 +8,7 @@ import json
 import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Callable
+from typing import TYPE_CHECKING, Callable, cast
 
 from .. import __file__ as package
 from .. import __version__
@@ -17,7 +17,7 @@ from ..monitoring import problems
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
-    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Config, Own
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Config, Own, Status
 
     from ..loop import Loop
     from .child import Child
@@ -26,13 +26,6 @@ PROGRAM = os.path.dirname(os.path.dirname(os.path.realpath(package)))
 """The folder of the running version."""
 ANSWER_TIMEOUT = 3.0
 """Seconds that the parent waits for a child's part."""
-
-
-def join_parts(own: Mapping[str, object], parts: Mapping[str, object]) -> str:
-    """The whole status as JSON: the parent's own part and its children's. Parts given as text are already JSON."""
-    texts = [part if isinstance(part, str) else json.dumps(part, separators=(",", ":")) for part in parts.values()]
-    members = (f',"{name}":{text}' for name, text in zip(parts, texts))
-    return f"{json.dumps(own, separators=(',', ':'))[:-1]}{''.join(members)}}}"
 
 
 def report(config: Config, children: Iterable[Child], watchers: Mapping[str, Mapping[str, str]], now: float) -> Own:
@@ -128,7 +121,6 @@ class Statuses:
         if pending is not None:
             for name in pending.missing:
                 pending.mark_silent(name)
-            parts = {name: json.loads(part) if isinstance(part, str) else part for name, part in pending.parts.items()}
-            whole: Any = {**pending.status, **parts}
-            own = {**pending.status, "problems": problems.list_rows(whole, pending.problems)}
-            pending.on_status(join_parts(own, pending.parts))
+            status = cast("Status", {**pending.status, **pending.parts})
+            status["problems"] = problems.list_rows(status, pending.problems)
+            pending.on_status(json.dumps(status, separators=(",", ":")))

@@ -243,4 +243,6 @@ class Sharing:
                 "trouble": self._explain_trouble(key),
                 "broken": bool(one.error),
             }
+            if masters := [name for name, since in one.rivals.items() if self._loop.now() - since > SILENCE]:
+                status[key]["other_masters"] = masters
         return status

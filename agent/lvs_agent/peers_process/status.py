@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
     Finding,
-    lower_to_warning,
     make_finding,
 )
 
@@ -68,11 +67,6 @@ def list_problems(directors: Directors) -> Iterator[Finding]:
     for name, address in directors.sharing.list_unshared():
         text = f"the director {name} does not share {address}: it needs active_active, with this address first"
         yield make_finding("share-differs", f"{name} {address}", text)
-    for shared in directors.sharing.addresses.values():
-        rivals = [name for name, since in shared.rivals.items() if directors.loop.now() - since > returning.SILENCE]
-        if rivals:
-            text = f"{shared.plan.instance} is MASTER on {', '.join(rivals)} too: adverts are lost or discarded"
-            yield lower_to_warning(make_finding("two-masters", shared.plan.instance, text))
 
 
 def _list_one_way_links(directors: Directors) -> Iterator[Finding]:

@@ -110,7 +110,11 @@ def run(
         channel,
         loop,
         reload,
-        lambda: {**status.report(routers), "fallback": shared.status(), "process": {"pid": os.getpid(), **scheduling}},
+        lambda: {
+            **status.report(routers, split_brain.describe_rivals()),
+            "fallback": shared.status(),
+            "process": {"pid": os.getpid(), **scheduling},
+        },
         handlers={
             messages.Begin: begin,
             messages.Impaired: lambda message: routers.last_resort.report("checker", message.reason),
@@ -152,7 +156,6 @@ def run(
             *routers.resets.list_problems(),
             *routers.notices.notifier.list_problems(),
             *dropped.list_problems(routers.links),
-            *split_brain.list_problems(),
             *routers.relay.list_problems(),
             *file_problems,
         ],

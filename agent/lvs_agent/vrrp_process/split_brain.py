@@ -13,11 +13,10 @@ import enum
 import functools
 import logging
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames, rules
 
 from ..vrrp.batching import next_wake
@@ -110,11 +109,10 @@ class SplitBrain:
         self._askers: dict[bytes, set[VirtualRouter]] = {}  # by probed address
         loop.wake(self, loop.next_round(CHECK_INTERVAL), self._check)
 
-    def list_problems(self) -> Iterator[Finding]:
-        """Report each master that has a rival."""
-        for master, watch in self._watches.items():
-            if watch.problem and self._is_current(watch):
-                yield make_finding("two-masters", master.plan.name, watch.problem)
+    def describe_rivals(self) -> dict[str, str]:
+        """Return the cause and the remedy for each master that has a rival, by its name."""
+        watches = [watch for watch in self._watches.values() if watch.problem and self._is_current(watch)]
+        return {watch.master.plan.name: watch.problem for watch in watches}
 
     def _check(self, now: float) -> None:
         self._loop.wake(self, self._loop.next_round(CHECK_INTERVAL), self._check)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.fault_cause import Cause, CauseKind
@@ -23,10 +24,10 @@ if TYPE_CHECKING:
     from .routers import Routers
 
 
-def report(routers: Routers) -> VrrpRouters:
-    """The status of all virtual routers; durations are in seconds."""
+def report(routers: Routers, rivals: Mapping[str, str]) -> VrrpRouters:
+    """Return the status of all virtual routers; durations are in seconds. rivals: their descriptions, by master."""
     now, every, tracking = routers.loop.now(), routers.routers, routers.tracking
-    return {
+    part: VrrpRouters = {
         "instances": {
             name: instance(
                 router,
@@ -60,6 +61,9 @@ def report(routers: Routers) -> VrrpRouters:
         "packets_for_others": routers.sockets.unheard,
         "reloads": routers.reloads,
     }
+    for name, rival in rivals.items():
+        part["instances"][name]["rival"] = rival
+    return part
 
 
 def _explain_state(routers: Routers, name: str) -> str:

@@ -158,7 +158,7 @@ class Director:
         before, running.process = running.process, process
         report = process.reporters[part]()
         running.process = before
-        return json.loads(report) if isinstance(report, str) else report
+        return report
 
     def _run_parent(self):
         options = Options(FILE).at(self.disk, os.path.join(self._run_folder, "control.sock"))

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checker's status is put together as text: it has to be JSON, whatever the servers say."""
+"""The checker's part of the status."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ from lvs_agent.checker_process.history import History
 from lvs_agent.checks import scheduler
 from lvs_agent.checks.outcome import Outcome
 from lvs_agent.checks.task import LastAttempt
-from lvs_agent.parent import status as parent_status
 from lvs_agent.plan import checks as plan_checks
 from lvs_agent.pool.decision import Circumstances, decide
 
@@ -94,7 +93,7 @@ RUN = {"check": "TCP_CHECK", "target": "[10.0.0.1]:80", "up": True, "has_run": T
     ],
 )
 def test_the_checkers_part_is_json(last, shown) -> None:
-    status = json.loads(Checker.status(checker(last)))
+    status = json.loads(json.dumps(Checker.status(checker(last))))
     none = {"alive": True, "held": False, "slow_start": False, "weight": 1, "configured_weight": 1}
     none |= {"checks": [], "reasons": []}
     assert status.pop("services") == [
@@ -120,21 +119,9 @@ def test_the_checkers_part_is_json(last, shown) -> None:
     assert status == {"counters": counters, **empty, "kernel": "ok"}
 
 
-@pytest.mark.parametrize(
-    ("parts", "whole"),
-    [
-        ({}, {"version": "1"}),
-        ({"checker": '{"kernel":"ok"}', "vrrp": {"groups": ()}}, {"checker": {"kernel": "ok"}, "vrrp": {"groups": []}}),
-        ({"checker": None}, {"checker": None}),
-    ],
-)
-def test_the_parts_are_joined(parts, whole) -> None:
-    assert json.loads(parent_status.join_parts({"version": "1"}, parts)) == {"version": "1", **whole}
-
-
 @pytest.mark.parametrize(("deadline", "weight"), [(None, 0), (1.0, None)])
 def test_a_drained_server_has_the_weight_of_the_kernel(deadline, weight) -> None:
     drains = Drains(LoneLoop(), lambda: 2.0, None)
     drains.load({Key(DRAIN, "10.0.0.1"): Period(0.0, deadline)})
-    servers = json.loads(Checker.status(checker(None, drains)))["services"][0]["servers"]
+    servers = Checker.status(checker(None, drains))["services"][0]["servers"]
     assert [(server["weight"], server.get("drained")) for server in servers] == [(weight, True), (1, None)]

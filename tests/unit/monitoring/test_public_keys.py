@@ -32,7 +32,7 @@ PUBLIC = {
     "effective_priority advert_int virtual_ipaddress virtual_ipaddress_excluded source unicast_peer "
     "master master_priority faults standby heard_from master_reason protocol_error counters discards "
     "tracked",
-    "InstanceOptions": "refused_addresses",
+    "InstanceOptions": "refused_addresses rival",
     "Group": "state members",
     "Request": "asked seconds_left",
     "Acquisition": "state verified failures demoted runs last",
@@ -65,6 +65,7 @@ PUBLIC = {
     "Director": "answers trouble master returning settled services syncid reached revision both_master "
     "same_services other_revision_seconds connections_taken",
     "Share": "instance share directors agreed drained trouble broken",
+    "ShareOptions": "other_masters",
     "Peers": "here directors waits_for handing_over_to missing_share ping_nodes reached gives_way handed_over_again "
     "shown_out port key shares",
     "PeersOptions": "probes moves",

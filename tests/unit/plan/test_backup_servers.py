@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import itertools
-import json
 from types import SimpleNamespace
 
 import pytest
@@ -55,16 +54,17 @@ def table_of(service, now):
 
 
 def report(service, now):
-    text = status.report(
-        [(service, now)],
-        (),
-        SimpleNamespace(),
-        {"kernel": "ok"},
-        now=0.0,
-        decide=lambda _service: decide(service.pool, now),
+    services = status.list_services(
+        [(service, now)], (), SimpleNamespace(), now=0.0, decide=lambda _service: decide(service.pool, now)
     )
     config = {"file": "x", "sha256": "", "last_refusal": []}
-    return {"version": "1", "pid": 1, "config": config, "processes": {}, "checker": json.loads(text)}
+    return {
+        "version": "1",
+        "pid": 1,
+        "config": config,
+        "processes": {},
+        "checker": {"kernel": "ok", "services": services},
+    }
 
 
 @pytest.mark.parametrize(

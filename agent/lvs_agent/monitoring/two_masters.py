@@ -1,0 +1,50 @@
+# Copyright (c) 2026, lvs.cluster authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the agent's problem `two-masters`, once for each virtual router. Pure.
+
+The processes only put into the status what they see: the VRRP process a rival on the network, and the peers process the
+linked directors that say that they are MASTER too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    Finding,
+    lower_to_warning,
+    make_finding,
+)
+
+from .status_parts import read_instances
+
+if TYPE_CHECKING:
+    from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Status
+
+CODE = "two-masters"
+
+
+def list_problems(status: Status) -> Iterator[Finding]:
+    """Report each virtual router that has a second master, with the best evidence that there is."""
+    linked_masters = _find_linked_masters(status)
+    signs = {name: instance["rival"] for name, instance in read_instances(status).items() if "rival" in instance}
+    for router in {**signs, **linked_masters}:
+        cause = signs.get(router, "adverts do not arrive")
+        if router in linked_masters:
+            cause = f"the director {linked_masters[router]} is MASTER of {router} too: {cause}"
+        yield make_finding(CODE, router, cause)
+
+    peers = status.get("peers")
+    for share in peers.get("shares", {}).values() if peers else ():
+        if "other_masters" in share:
+            others = ", ".join(share["other_masters"])
+            cause = f"{share['instance']} is MASTER on {others} too: adverts are lost or discarded"
+            yield lower_to_warning(make_finding(CODE, share["instance"], cause))  # they still divide the clients
+
+
+def _find_linked_masters(status: Status) -> dict[str, str]:
+    """Return, by virtual router, a linked director that is its MASTER beside this one."""
+    peers = status.get("peers")
+    directors = peers.get("directors", {}) if peers else {}
+    return {router: name for name, director in directors.items() for router in director.get("both_master", ())}
