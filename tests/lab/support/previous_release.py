@@ -79,16 +79,18 @@ def deploy(site, *clusters):
     return revisions
 
 
-def describe_balancer(delay_loop):
+def describe_balancer(delay_loop, *further_services):
     common = {"real_servers": "real_servers", "delay_loop": delay_loop}
-    return {"vip": VIP, "services": [{"type": "http", **common}, {"type": "tcp", "port": DOWNLOAD_PORT, **common}]}
+    services = [{"type": "http", **common}, {"type": "tcp", "port": DOWNLOAD_PORT, **common}]
+    return {"vip": VIP, "services": [*services, *further_services]}
 
 
 def read_weights(site):
-    """The pairs of a server's address and its weight, in all services of all directors."""
+    """The pairs of a real server's address in the inventory and its weight, in all services of all directors."""
     lines = [line.split() for name in site.directors for line in table(site.cluster, name).splitlines()]
     servers = [words for words in lines if words[0] == "-a"]
-    return {(words[words.index("-r") + 1].partition(":")[0], int(words[words.index("-w") + 1])) for words in servers}
+    pairs = {(words[words.index("-r") + 1].partition(":")[0], int(words[words.index("-w") + 1])) for words in servers}
+    return {(address, weight) for address, weight in pairs if address in (WEIGHTED, DRAINED)}
 
 
 def weigh_and_drain(site):
