@@ -123,8 +123,9 @@ def test_packages_do_not_know_the_language(package: str) -> None:
     violations = [
         f"{path.name}:{line}"
         for path in (AGENT / package).rglob("*.py")
-        for module, _names, line in imports(path)
-        if "module_utils" in module and module.rpartition("module_utils.")[2] not in SHARED_WITH_SUBJECTS
+        for module, names, line in imports(path)
+        for file in (names if module.endswith("module_utils") else [module.rpartition("module_utils.")[2]])
+        if "module_utils" in module and file not in SHARED_WITH_SUBJECTS
     ]
     assert not violations
 
