@@ -42,7 +42,8 @@ breaking_changes:
     floating IP - If a known proxy's page fails on all hosts, the VIP stays, unless the page names a role. If yours passes only on the active host,
     add ``fail_open: false`` to ``track``.
   - >-
-    floating IP - During a restart, clients wait only on tracked ports, and on a web site's 80 and 443. Name another port as ``client_port`` in ``track``.
+    floating IP - During a restart, clients wait only on tracked ports, and on a web site's 80 and 443. Name another port as
+    ``client_port`` in ``track``.
   - >-
     floating IP - VIPs with equal ``track`` keys of their own move separately, and each runs the notify scripts. To keep them together, write that
     ``track`` beside ``vip``.
@@ -60,7 +61,8 @@ breaking_changes:
     load balancer - An undrained server whose check gets errors loses its connections after about 9 seconds instead of 28. Drain it before a deploy,
     or write ``bad_response_timeout: 24`` in the service.
   - >-
-    load balancer - Errors of ``/`` revert a change only if a check or ``probe`` names that page. If they should, write ``probe: {path: /}`` in the service.
+    load balancer - Errors of ``/`` revert a change only if a check or ``probe`` names that page. If they should, write
+    ``probe: {path: /}`` in the service.
   - >-
     load balancer - Sticky clients stay while a drain waits, so each server may take the whole ``drain_timeout``. To move them at once, use
     ``drain_state=maintenance`` or ``lvs-agent drain --move-sticky``.
