@@ -10,8 +10,8 @@ ipvsadm         what `ipvsadm -S` saved, or what `ipvsadm_commands` finds in a s
 shell_run       the commands of a shell script, from `shell_words` and `shell_tree`; nothing is executed
 shell_reach     whether shell code that is not followed can matter to the table
 piranha         lvs.cf
-director_files  keepalived.conf files -> the directors that they belong to; `id_lines` finds the names in @ID lines
-rendered        the directors -> one description, by `merge` or `one_director`, and its proof
+director_files  keepalived.conf files -> the directors that they belong to
+rendered        the directors -> one description and its proof; `one_director` serves a single file
 conversion      which format a file has, all files together, the result as keepalived.conf or YAML
 short_form      the description -> the short form where it fits; `short_changes` proves it, and says what changes
 yaml_text       plain values as YAML; `yaml_types` has their types

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import cluster, read
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import OTHERS
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.syntax.expand import AGENT, is_misspelt_agent
 
-from . import id_lines
 from .source import DIFFERENT, LOST, OPEN, REFUSED, UNUSED, RefusedError, Source
 
 if TYPE_CHECKING:
@@ -35,6 +35,7 @@ _PATH_SEPARATOR = re.compile(
 """Other dots belong to the name of a host."""
 _INCLUDE_HELP = "copy the files from the director, and include them by a relative path"
 _HOST_VARIABLE = re.compile(r"^[^#!\n]*?(\$\{?_(?:ENV|PWD|INSTANCE|RANDOM)\b)", re.MULTILINE)
+_CONDITION = re.compile(r"^[ \t]*(?:\$\w+=[ \t]*)?@(\^?)([^\s#!]+)[ \t]", re.MULTILINE)
 
 
 class _File(NamedTuple):
@@ -75,7 +76,7 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
     )
     for file in files:
         _report_host_variables(file)
-    if len({file.source.text for file in files}) == 1 and id_lines.find_ids(files[0].whole_text):
+    if len({file.source.text for file in files}) == 1 and _find_ids(files[0].whole_text):
         return _directors_of_id_lines(files[0])
     if len(files) == 1:
         return [_read_director(files[0], node or UNNAMED)]
@@ -99,7 +100,7 @@ def read_directors(sources: list[Source], opener_of: OpenerOf | None, node: str)
     combined.read("")
     return (
         _directors_of_id_lines(combined)
-        if id_lines.find_ids(combined.whole_text)
+        if _find_ids(combined.whole_text)
         else [_read_director(combined, node or UNNAMED)]
     )
 
@@ -134,14 +135,14 @@ def _overlap(documents: list[model.Document]) -> bool:
 
 
 def _directors_of_id_lines(file: _File) -> list[cluster.Director]:
-    ids = id_lines.find_ids(file.whole_text)
+    ids = _find_ids(file.whole_text)
     for name in ids:  # a condition can stand before an include
         file.read(name)
-    ids = id_lines.find_ids(file.whole_text)
-    line = next((at for at, text in enumerate(file.source.lines, 1) if id_lines.find_ids(text)), 1)
+    ids = _find_ids(file.whole_text)
+    line = next((at for at, text in enumerate(file.source.lines, 1) if _find_ids(text)), 1)
     message = f"the names in the lines with {', '.join(f'@{name}' for name in ids)} are taken as the directors' names"
     file.source.warn(OPEN, line, message, "if the inventory has other names, change them under by_director")
-    others = [OTHERS] if len(ids) == 1 or id_lines.has_negation(file.whole_text) else []
+    others = [OTHERS] if len(ids) == 1 or _has_negation(file.whole_text) else []
     return [_read_director(file, name) for name in (*ids, *others)]
 
 
@@ -167,7 +168,7 @@ def _report_host_variables(file: _File) -> None:
 
 
 def _read_director(file: _File, name: str) -> cluster.Director:
-    config_id = name.partition(".")[0] if name not in id_lines.find_ids(file.whole_text) else name
+    config_id = name.partition(".")[0] if name not in _find_ids(file.whole_text) else name
     reading = file.read(config_id)
     findings = file.source.findings
     for finding in reading.findings:
@@ -190,3 +191,17 @@ def _read_director(file: _File, name: str) -> cluster.Director:
 def _reclassify(finding: Finding, level: str, code: str, message: str, help_text: str = "") -> Finding:
     help_text = finding.help or help_text
     return Finding(level, code, message, help_text, finding.file, finding.line, finding.column, finding.source_line)
+
+
+def _is_host(name: str) -> bool:
+    return name != AGENT and not is_misspelt_agent(name)
+
+
+def _find_ids(text: str) -> list[str]:
+    """The names behind @ and @^, in the order of the file."""
+    return list(dict.fromkeys(name for _negated, name in _CONDITION.findall(text) if _is_host(name)))
+
+
+def _has_negation(text: str) -> bool:
+    """Whether a line is for all directors but one."""
+    return any(negated and _is_host(name) for negated, name in _CONDITION.findall(text))

@@ -7,7 +7,7 @@ The result proves itself: it is written again as the file of each director, and 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -16,11 +16,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster import ch
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster.positions import locate
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import ERROR, NOTE, WARNING, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import compare, directors
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import BY_DIRECTOR
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.masking import without_secrets
 
 from . import one_director
 from .director_files import read_directors
-from .merge import merge
 from .peers import PEERS
 from .source import DIFFERENT, OPEN, Source
 
@@ -28,6 +28,9 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.cluster import Director
 
     from .director_files import OpenerOf
+    from .yaml_types import Settings, Value
+
+_IDENTITY = ("name", "address", "port", "fwmark", "group", "protocol")
 
 
 class _Report(NamedTuple):
@@ -51,7 +54,7 @@ def convert_files(sources: list[Source], opener_of: OpenerOf | None, node: str) 
         if all(one["global_defs"].get("router_id", name) == name for name, one in meanings.items()):
             for one in meanings.values():
                 one["global_defs"].pop("router_id", None)
-        description = merge(meanings)
+        description = _merge(meanings)
         if len({one.file for one in cluster}) > 1:
             message = f"the directors are named after their files: {', '.join(meanings)}"
             help_text = "if the inventory has other names, change them under by_director"
@@ -120,3 +123,41 @@ def _place(director: Director, reports: list[_Report]) -> list[Finding]:
     places = {(): (director.file, 1, 1, ""), **dict(zip(paths, locate(director, paths, served=True)))}
     findings = [Finding(one.level, one.code, one.message, one.help, *places[one.steps]) for one in reports]
     return [masked for finding in findings for masked in without_secrets([finding])]
+
+
+def _merge(values: Mapping[str, Any]) -> Any:
+    """Merge the values of all directors, with by_director where they differ. None: a director has no value."""
+    first, *others = values.values()
+    if all(other == first for other in others):
+        return first
+    if all(isinstance(value, dict) for value in values.values()):
+        keys = dict.fromkeys(key for value in values.values() for key in value)
+        return {key: _merge({name: value.get(key) for name, value in values.items()}) for key in keys}
+    if all(value is None or _is_list_of_blocks(value) for value in values.values()):
+        return _merge_blocks({name: value or [] for name, value in values.items()})
+    return {BY_DIRECTOR: values}
+
+
+def _is_list_of_blocks(value: object) -> bool:
+    return isinstance(value, list) and bool(value) and all(isinstance(item, dict) for item in value)
+
+
+def _identity(block: Settings) -> tuple[str, ...]:
+    """The key that identifies a block in its list. For a check it is its kind, which is its only key."""
+    return tuple(str(block[key]) for key in _IDENTITY if key in block) or tuple(block)[:1]
+
+
+def _merge_blocks(lists: dict[str, list[Settings]]) -> list[Value]:
+    """One list in which the blocks of each director keep their order. Blocks with the same identity are merged."""
+    rows: list[tuple[tuple[str, ...], Settings]] = []
+    for name, blocks in lists.items():
+        position = 0
+        for block in blocks:
+            identity = _identity(block)
+            match = next((at for at in range(position, len(rows)) if rows[at][0] == identity), None)
+            if match is None:
+                match = position
+                rows.insert(match, (identity, dict.fromkeys(lists)))
+            rows[match][1][name] = block
+            position = match + 1
+    return [_merge(row) for _key, row in rows]
