@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keeps a notify FIFO open and its reader script running, as the configuration asks.
 
+The FIFO has one line per event, in keepalived's format. Writing never blocks: if nobody reads, the pipe fills up, and
+further lines are dropped and counted, as in keepalived.
+
 A reader that fails is restarted. One that exits with status 0 may have left a daemon to read for it, so it is
 restarted only when lines stay unread.
 """
@@ -9,16 +12,21 @@ restarted only when lines stay unread.
 from __future__ import annotations
 
 import contextlib
+import fcntl
+import grp
 import logging
 import os
+import pwd
 import signal
+import stat
+import termios
 from collections import deque
 from dataclasses import replace
 from typing import Callable, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
 
-from .fifo import Fifo
 from .helper import MAX_WAITING, signal_group
 from .job import Job, Report
 
@@ -28,6 +36,72 @@ MAX_RESTART_DELAY = 60
 """The delay before a reader is restarted begins with a second, and doubles up to so many seconds."""
 STABLE_AFTER = 10
 """Seconds that a restarted reader has to run until its failure is forgotten."""
+
+
+class Fifo:
+    """One pipe. It is created if it does not exist, and opened read-write, so that a missing reader is no error."""
+
+    def __init__(self, path: str, user: str | None = None, group: str | None = None) -> None:
+        self.path, self.dropped = path, 0
+        self.error = ""
+        """Why the pipe cannot be used; empty if it can."""
+        self._created = False
+        self._descriptor = -1
+        try:
+            self._open(user, group)
+        except (OSError, KeyError) as error:
+            self.error = str(error)
+            log.error("notify pipe %s cannot be used: %s", path, error)
+
+    def _open(self, user: str | None, group: str | None) -> None:
+        try:
+            os.mkfifo(self.path, 0o600)  # a second reader would take lines away from the intended one
+            self._created = True
+        except FileExistsError:
+            pass
+        descriptor = os.open(self.path, os.O_RDWR | os.O_NONBLOCK | os.O_CLOEXEC | os.O_NOFOLLOW)
+        if not stat.S_ISFIFO(os.fstat(descriptor).st_mode):
+            os.close(descriptor)
+            raise OSError("it is not a FIFO")
+        self._descriptor = descriptor
+        if user is not None and os.geteuid() == 0:
+            entry = pwd.getpwuid(int(user)) if user.isdigit() else pwd.getpwnam(user)
+            gid = entry.pw_gid
+            if group is not None:
+                gid = int(group) if group.isdigit() else grp.getgrnam(group).gr_gid
+            os.fchown(descriptor, entry.pw_uid, gid)
+
+    def write(self, line: str) -> None:
+        """Write one line; a newline is added."""
+        if self._descriptor < 0:
+            return
+        try:
+            os.write(self._descriptor, octets(line) + b"\n")
+        except OSError:
+            self.dropped += 1
+            if self.dropped == 1:
+                log.warning("nobody reads notify pipe %s: lines are dropped", self.path)
+
+    def has_unread_lines(self) -> bool:
+        """Return whether the pipe holds lines that no reader has taken."""
+        return self._descriptor >= 0 and any(fcntl.ioctl(self._descriptor, termios.FIONREAD, bytes(4)))
+
+    def is_unlinked(self) -> bool:
+        """Return whether the open pipe was deleted, so that no reader can open it any more."""
+        return self._descriptor >= 0 and os.fstat(self._descriptor).st_nlink == 0
+
+    def close(self) -> None:
+        """Close the pipe, and remove it if it was created here."""
+        if self.is_unlinked():
+            self._created = False  # the path may belong to another pipe by now
+        if self._descriptor >= 0:
+            os.close(self._descriptor)
+            self._descriptor = -1
+        if self._created:
+            try:
+                os.unlink(self.path)
+            except OSError as error:
+                log.warning("notify pipe %s cannot be removed: %s", self.path, error.strerror)
 
 
 class PipeSettings(NamedTuple):

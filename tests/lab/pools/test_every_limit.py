@@ -33,7 +33,7 @@ from lvs_agent.control import client, logs, unix
 from lvs_agent.monitoring import http_io
 from lvs_agent.notify import mail as mails
 from lvs_agent.notify import scripts
-from lvs_agent.notify.fifo import Fifo
+from lvs_agent.notify.pipe import Fifo
 
 if TYPE_CHECKING:
     from pathlib import Path

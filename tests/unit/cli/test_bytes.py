@@ -25,7 +25,7 @@ from lvs_agent.control import events
 from lvs_agent.control.logs import Journal, Stream
 from lvs_agent.monitoring import metrics
 from lvs_agent.notify import mail as mails
-from lvs_agent.notify.fifo import Fifo
+from lvs_agent.notify.pipe import Fifo
 from lvs_agent.parent import child
 from lvs_agent.plan import own_checks as plan_own_checks
 

@@ -8,7 +8,7 @@ import os
 import stat
 from typing import TYPE_CHECKING
 
-from lvs_agent.notify.fifo import Fifo
+from lvs_agent.notify.pipe import Fifo
 
 if TYPE_CHECKING:
     import pathlib
