@@ -3,16 +3,18 @@
 """Compares what this director can serve with the reports of the others, and tells the VRRP process of the leases.
 
 peers/yielding.py grants them, and peers/lease.py takes them. The checker supplies the health of the services, and runs
-the checks of a trial.
+the checks of a trial. The next peers process continues from each UnitState, whose times are those of the monotonic
+clock, which all processes of a host share.
 """
 
 from __future__ import annotations
 
 import functools
+import json
 import logging
 import math
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
@@ -20,11 +22,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding impor
 from ..ipc import messages
 from ..peers import ability, lease, trial, yielding
 from ..peers.ability import Ability, Health, Rank, Reach, Reports, Role, Unit
+from ..peers.trial import Trials
 from ..plan.units import Units, identify_tracked
 from ..vrrp.reasons import MAX_LEASE
 from . import comparison_texts as texts
 from . import wire
-from .comparison_record import UnitState, dump_state, load_state
 
 if TYPE_CHECKING:
     from ..loop import Loop
@@ -36,7 +38,40 @@ MAX_QUESTIONS = 4000
 """The most requests of other directors that wait for the checker."""
 RENEWAL_INTERVAL = 2.5
 """Seconds after which the VRRP process is told the same decision again."""
+
+
+@dataclass(frozen=True)
+class UnitState:
+    """Both sides of the leases of one unit."""
+
+    granted: yielding.State = field(default_factory=yielding.State)
+    held: lease.State = field(default_factory=lease.State)
+
+
 _IDLE = UnitState()
+
+
+def dump_state(state: UnitState) -> str:
+    """Return the record of a unit; '' if there is nothing to keep. Trials begin anew."""
+    kept = replace(state, granted=replace(state.granted, trials=Trials(), was_serving=False))
+    return "" if kept == UnitState() else json.dumps(asdict(kept), default=sorted)
+
+
+def load_state(text: str) -> UnitState:
+    """Read a record. After one of another form the file decides, until the directors have compared again."""
+    try:
+        record = json.loads(text, object_hook=_restore_sets)
+        granted, held = record["granted"], record["held"]
+        grant = None if granted["grant"] is None else yielding.Grant(**granted["grant"])
+        own = None if held["lease"] is None else lease.Lease(**held["lease"])
+        history, debt = yielding.History(**granted["history"]), lease.Debt(**held["debt"])
+    except (ValueError, TypeError, LookupError):
+        return UnitState()
+    return UnitState(yielding.State(grant, history), lease.State(own, debt, bool(held.get("is_lender"))))
+
+
+def _restore_sets(fields: dict[str, object]) -> dict[str, object]:
+    return {key: frozenset(value) if isinstance(value, list) else value for key, value in fields.items()}
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,7 @@ from lvs_agent.peers.ability import MAX_IDS, Ability, Health, Rank, Reports, Rol
 from lvs_agent.peers.lease import Terms
 from lvs_agent.peers.returning import PeerState
 from lvs_agent.peers_process import wire
-from lvs_agent.peers_process.comparison_record import UnitState, dump_state, load_state
+from lvs_agent.peers_process.comparison import UnitState, dump_state, load_state
 
 UNIT = Unit(("V", "W"), frozenset("ab"), "0123456789")
 MASTER = Role.SERVING | Role.READY
