@@ -26,9 +26,8 @@ from ..control import unix
 from ..monitoring import problems
 from .check import ERRORS, OK, UNREADABLE, WARNED, choose_file, print_folded, read, require_valid
 from .commands import CommandError
-from .doctor_connections import list_hanging_connections
 from .doctor_requests_io import NOTE, add_measurements
-from .doctor_rules import apply_rules
+from .doctor_rules import apply_rules, list_hanging_connections
 from .operate import request_parser
 from .parser import add_format
 
