@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import ERROR, WARNING, Finding, model
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective, track_check
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import lvs, redispatch
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import track_scripts
+from ansible_collections.lvs.cluster.plugins.module_utils.network import format_host
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.keepalived_only import Replacements, identify_server
 
 _REMEDY = "use director_engine: agent"
@@ -38,9 +39,9 @@ def list_findings(document: model.Document, replaced: Replacements, file: str) -
 
 def _list_refusals(document: model.Document, replaced: Replacements) -> Iterator[tuple[str, str]]:
     """Yield what would happen, and what keepalived has in its place."""
-    for check in track_scripts.list_unreplaced(document, replaced.instances):
+    for check in _list_unreplaced_checks(document, replaced.instances):
         harm = "the address would stay on a host whose service is dead"
-        yield f"keepalived does not run vrrp_track_check {check.name}, so {harm}", track_scripts.advise(check)
+        yield f"keepalived does not run vrrp_track_check {check.name}, so {harm}", _suggest_track_script(check)
     if effective.global_defs(document).conntrack_sync:
         yield "keepalived does not know conntrack_sync, so each move would break the forwarded connections", ""
     for service in document.virtual_servers:
@@ -100,3 +101,50 @@ def _faults(real: model.RealServer) -> Iterator[str]:
             words += [word for word in _URL_WORDS if any(getattr(url, word) not in _PLAIN for url in check.urls)]
             if words:
                 yield f"would send {check.keyword} without {', '.join(words)}, and could mark every server as down"
+
+
+def _list_unreplaced_checks(document: model.Document, replaced: frozenset[str]) -> list[model.VrrpTrackCheck]:
+    """Return the tracked checks that keepalived would skip. replaced: the instances that track a script instead."""
+    lines = [line for block in document.vrrp_instances if block.name not in replaced for line in block.track_check]
+    for group in document.vrrp_sync_groups:
+        if not replaced.issuperset(group.group or ()):
+            lines += group.track_check
+    names = {line.name for line in lines}
+    return [block for block in track_check.list_tracked_checks(document) if block.name in names]
+
+
+def _suggest_track_script(block: model.VrrpTrackCheck) -> str:
+    """Return what keepalived can run in place of a tracked check."""
+    commands = [f"systemctl is-active --quiet {shlex.quote(block.unit)}"] if block.unit else []
+    commands += [
+        command for check in block.checks for command in _list_shell_commands(check, track_check.timeout(block))
+    ]
+    parts = [f"a vrrp_script that runs a shell script with: {' && '.join(commands)}"] if commands else []
+    if block.quorum_of:
+        parts.append("a vrrp_script that tests a file which quorum_up creates and quorum_down removes")
+    return f"track_script with {', and '.join(parts)}"
+
+
+def _list_shell_commands(check: object, timeout: float) -> list[str]:
+    """The shell commands that come closest to a check. Passwords are left out."""
+    address = getattr(check, "connect_ip", None) or track_check.LOCAL_ADDRESS
+    port, limit = getattr(check, "connect_port", None), f"timeout {timeout:g}"
+    if isinstance(check, model.HttpGet):
+        scheme, host = "https" if isinstance(check, model.SslGet) else "http", address
+        base = f"{scheme}://{format_host(host)}:{port}"
+        return [f"{limit} curl -fsk -o /dev/null {shlex.quote(base + (url.path or '/'))}" for url in check.urls]
+    if isinstance(check, model.PgsqlCheck) and check.login and check.request:
+        login = shlex.join(["-U", check.login, "-d", check.database or check.login, "-Atc", check.request])
+        return [f"{limit} psql -h {address} -p {port} {login} | grep -q ''"]
+    if isinstance(check, model.DnsCheck):
+        query = shlex.join([check.name or ".", check.type or "SOA"])
+        return [f"{limit} dig +short @{address} -p {port} {query} | grep -qv '^;'"]
+    others = {
+        model.PgsqlCheck: f"pg_isready -q -h {address} -p {port}",
+        model.MysqlCheck: f"mysqladmin -h {address} -P {port} ping",
+        model.RedisCheck: f"redis-cli -h {address} -p {port} info replication | grep -q role:master",
+        model.PingCheck: f"ping -c 1 {address}",
+        model.UdpCheck: f"nc -zu {address} {port}",
+        model.RadiusCheck: f"nc -zu {address} {port}",
+    }
+    return [f"{limit} {others.get(type(check), f'nc -z {address} {port}')}"]
