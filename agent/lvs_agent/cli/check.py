@@ -15,8 +15,8 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import Finding, f
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules import machine, scripts
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count
 
+from ..config.key_files import excuse_missing_file
 from ..config.load import Config, Unreadable, cluster, load
-from ..config.tls_files import excuse_missing_file
 from .advice import list_advice
 from .commands import CommandError
 from .output import has_colour

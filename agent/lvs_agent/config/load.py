@@ -22,8 +22,7 @@ from ..plan.parent import VRRP_PARTS
 from ..system import md5
 from . import prepared_table
 from . import trial_plans as planning
-from .peer_key import check_key_file
-from .tls_files import check_tls_files
+from .key_files import check_key_file, check_tls_files
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf.cache import Cache

@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that the certificates and keys of the health checks can be loaded on this host."""
+"""Checks that this host can load the certificates and keys of the health checks, and a `peer_key file:PATH`."""
 
 from __future__ import annotations
 
@@ -61,3 +61,33 @@ def _list_used_files(document: model.Document) -> Iterator[tuple[str, model.Ssl]
             yield f"{check.keyword} tls_ca", model.Ssl(ca=check.tls_ca)
         if isinstance(check, model.SqlCheck) and check.tls_certificate:
             yield f"{check.keyword} tls_certificate", model.Ssl(certificate=check.tls_certificate, key=check.tls_key)
+
+
+def check_key_file(document: model.Document, path: str, text: str) -> list[conf.Finding]:
+    """The finding for an unusable file of peer_key. A start tolerates it and serves without the link; `check` and a
+    reload refuse it. For a user who may not read the file it is only a warning. text: that of the file at `path`.
+    """
+    key = effective.global_defs(document).peer_key or ""
+    if not key.startswith("file:"):
+        return []
+    from ..plan.hmac_keys import key_bytes  # noqa: PLC0415 - rarely needed
+
+    try:
+        key_bytes("peer_key", key)
+    except ValueError as error:
+        unprivileged = isinstance(error.__cause__, PermissionError) and os.geteuid() != 0
+        remedy = f"write the key of the other directors (32 to 64 characters) into {key[5:]}"
+        lines = (number for number, line in enumerate(text.split("\n"), 1) if "peer_key" in line and key in line)
+        finding = conf.Finding(
+            conf.WARNING,
+            "unsupported",
+            f"{error}; without the key there is no link to the other directors",
+            "run the check as root" if unprivileged else remedy,
+            path,
+            next(lines, 1),
+            0,
+            "",
+            tolerated=not unprivileged,
+        )
+        return [finding]
+    return []
