@@ -21,7 +21,7 @@ KEYWORDS = TIMES | LISTS | {
     "use_apphbd", "quorum_server", "enable_config_writes", "crm_daemon_dir", "crmd_spawns_pengine", "log_badpack",
     "syslogmsgfmt", "cluster", "udp", "record_config_changes", "record_pengine_inputs",
 }  # fmt: skip
-TRUE, FALSE = {"true", "on", "yes", "y", "1"}, {"false", "off", "no", "n", "0"}
+FALSE = {"false", "off", "no", "n", "0"}
 UNSUPPORTED = {
     "serial": "a second path between the directors needs a second network",
     "watchdog": "systemd has RuntimeWatchdogSec",

@@ -51,8 +51,8 @@ log = logging.getLogger("lvs-agent")
 
 SCRIPTS_UMASK = 0o177
 """The umask of scripts without -u or `umask`, as in keepalived: only their user can access the files they create."""
-STARTED, FAILED, REFUSED, UNREADABLE = 0, 1, 2, 6
-"""Exit statuses as in keepalived: stopped normally, error, configuration refused, configuration unreadable."""
+FAILED, REFUSED, UNREADABLE = 1, 2, 6
+"""Exit statuses as in keepalived: error, configuration refused, configuration unreadable."""
 
 
 def serve(options: SimpleNamespace, claimed: Sequence[str] = ()) -> int:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import logging
 import select
 import socket
 from typing import TYPE_CHECKING
@@ -17,7 +16,6 @@ if TYPE_CHECKING:
     from ..checks.outcome import Exchange
     from ..loop import Loop
 
-log = logging.getLogger("peers")
 
 EVERY = 1.0
 LATELY = 2.5

@@ -23,6 +23,7 @@ MAX_MESSAGE_SIZE = 1 << 20
 """The longest accepted message in bytes; snmpd sends a few thousand."""
 _INTERNET = (1, 3, 6, 1)
 _NETWORK_ORDER, _OTHER_CONTEXT = 0x10, 0x08
+_DEFAULT_PRIORITY = 127
 
 
 class Pdu(enum.IntEnum):
@@ -31,7 +32,6 @@ class Pdu(enum.IntEnum):
     OPEN = 1
     CLOSE = 2
     REGISTER = 3
-    UNREGISTER = 4
     GET = 5
     GET_NEXT = 6
     GET_BULK = 7
@@ -155,9 +155,9 @@ def closing(reason: int = 5) -> bytes:
     return bytes((reason, 0, 0, 0))
 
 
-def registration(subtree: Oid, priority: int = 127) -> bytes:
-    """The body of REGISTER and UNREGISTER (6.2.3, 6.2.4) for a whole subtree."""
-    return bytes((0, priority, 0, 0)) + name(subtree)
+def registration(subtree: Oid) -> bytes:
+    """The body of REGISTER (6.2.3) for a whole subtree."""
+    return bytes((0, _DEFAULT_PRIORITY, 0, 0)) + name(subtree)
 
 
 def notification(bindings: Sequence[Binding]) -> bytes:

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from . import agentx
 from .agentx import Binding, Message, Oid, Pdu
 
-_NOT_WRITABLE, _COMMIT_FAILED, _UNDO_FAILED, _DUPLICATE = 17, 14, 15, 263
+_NOT_WRITABLE, _COMMIT_FAILED, _UNDO_FAILED = 17, 14, 15
 _READS = (Pdu.GET, Pdu.GET_NEXT, Pdu.GET_BULK)
 _WRITES = {Pdu.TEST_SET: _NOT_WRITABLE, Pdu.COMMIT_SET: _COMMIT_FAILED, Pdu.UNDO_SET: _UNDO_FAILED}
 

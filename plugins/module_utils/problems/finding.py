@@ -64,10 +64,6 @@ class Finding(NamedTuple):
         place = f"{self.host}: " if self.host else ""
         return f"{place}{self.level}[{self.code}]: {self.cause}\n  help: {self.remedy}"
 
-    def as_status_row(self) -> ProblemRow:
-        """Return the JSON of `lvs-agent status`."""
-        return list_status_rows([self])[0]
-
     def as_doctor_row(self) -> dict[str, str]:
         """Return the JSON of `lvs-agent doctor`."""
         return {key: getattr(self, key) for key in ("level", "code", "cause", "remedy", "subject")}

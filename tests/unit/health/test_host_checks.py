@@ -26,7 +26,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.director_checks
 )
 from ansible_collections.lvs.cluster.plugins.module_utils.health.snapshot import list_findings
 from ansible_collections.lvs.cluster.plugins.module_utils.host import connection_table
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_status_rows, make_finding
 
 from .clusters import SCRIPT, TRACKING, VIP, WEB, expect, links, router, service
 
@@ -147,7 +147,7 @@ def test_the_agent_s_status_has_failed_trackers_and_problems_of_its_own():
         },
         "processes": {"vrrp": {"ready": True}, "checker": {"ready": True, "silent": True}},
         "problems": [
-            make_finding(code, "checker", "").as_status_row() for code in ("process-down", "bgp-session-down")
+            list_status_rows([make_finding(code, "checker", "")])[0] for code in ("process-down", "bgp-session-down")
         ],
     }
     instances = engine_state.parse_status(status, expect(blocks + router(tracking))["routers"])
@@ -194,7 +194,7 @@ def test_the_verdict_gets_the_reason_of_a_fault_and_what_cannot_be_checked():
     instance = {"state": "FAULT", "effective_priority": 100, "faults": ["check db", "eth1"], "tracked": tracked}
     status = {
         "vrrp": {"instances": {"V": instance}},
-        "problems": [make_finding("tracked-unchecked", "V", "db").as_status_row()],
+        "problems": list_status_rows([make_finding("tracked-unchecked", "V", "db")]),
     }
     assert engine_state.parse_status(status, [])["V"]["faults"] == ["check db: PGSQL_CHECK: login: refused", "eth1"]
     assert [one.cause for one in engine_state.list_problems(status)] == ["V: db"]

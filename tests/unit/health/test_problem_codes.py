@@ -16,7 +16,11 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health import director
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue import BY_NAME, CODES
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import ERROR, WARNING, Source
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.explanation import list_reporters
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import lower_to_warning, make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
+    list_status_rows,
+    lower_to_warning,
+    make_finding,
+)
 from ansible_collections.lvs.cluster.plugins.plugin_utils.health.verdict import judge_cluster
 
 from lvs_agent.cli import doctor, language, operate, status_text
@@ -37,7 +41,7 @@ def for_each(codes):
 def make_status(*reported):
     config = {"file": "k.conf", "sha256": "", "last_refusal": []}
     status = {"version": "1", "pid": 1, "time": 0, "events": [], "config": config, "processes": {}}
-    return {**status, "problems": [problem.as_status_row() for problem in problems.collect(status, reported)]}
+    return {**status, "problems": [list_status_rows([problem])[0] for problem in problems.collect(status, reported)]}
 
 
 def run_check(monkeypatch, status):

@@ -13,6 +13,7 @@ import json
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import status_types
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_status_rows
 
 from lvs_agent.control.recent import Entry
 from lvs_agent.monitoring import problems
@@ -139,7 +140,7 @@ def served():
             "services": [{"name": "web", "quorum_up": True, "sorry_server": None, "servers": [real]}],
         },
     }
-    status["problems"] = [each.as_status_row() for each in problems.collect(status)]
+    status["problems"] = [list_status_rows([each])[0] for each in problems.collect(status)]
     assert SECRET in json.dumps(status["problems"])
     make_public(status, [Entry(2.0, "check", SECRET)], [SECRET])
     return {

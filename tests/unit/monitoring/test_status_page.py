@@ -10,7 +10,7 @@ from html.parser import HTMLParser
 
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import make_finding
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_status_rows, make_finding
 from ansible_collections.lvs.cluster.plugins.module_utils.signature import Signature
 
 from lvs_agent.control import events, recent
@@ -60,7 +60,7 @@ def make_status(*listed, reported=(), drains=(), word="x", refusal=(), **parts):
     }
     names = [name for name in ("vrrp", "checker", "peers") if name in status]
     status["processes"] = {name: {"pid": 1, "ready": True, "deaths": 0, "silent": not status[name]} for name in names}
-    return {**status, "problems": [each.as_status_row() for each in problems.collect(status, reported)]}
+    return {**status, "problems": [list_status_rows([each])[0] for each in problems.collect(status, reported)]}
 
 
 class Page(HTMLParser):
