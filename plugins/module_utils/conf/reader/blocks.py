@@ -101,14 +101,7 @@ class Reader:
         if entry.agent:
             self._report_visible_agent_word(node, words[0])
         if entry.legacy is not None:
-            self._find(
-                NOTE,
-                "legacy-keyword",
-                f"'{words[0]}' is an old name for {entry.legacy}",
-                node,
-                0,
-                f"write {entry.legacy}",
-            )
+            self._report_old_name(node, words[0], entry.legacy)
         try:
             value = kind.read([text[len(words[0]) :].strip()] if kind.raw else words[1:])
         except SuspectValue as suspect:
@@ -142,14 +135,7 @@ class Reader:
             self._find(ERROR, "no-block", f"'{words[0]}' takes no block", node, 0, shape)
             return
         if entry.legacy:
-            self._find(
-                NOTE,
-                "legacy-keyword",
-                f"'{words[0]}' is an old name for {entry.legacy}",
-                node,
-                0,
-                f"write {entry.legacy}",
-            )
+            self._report_old_name(node, words[0], entry.legacy)
         before = self._unseen
         if entry.agent:
             self._report_visible_agent_word(node, words[0])
@@ -170,6 +156,10 @@ class Reader:
         else:
             self._subblock(entry, node, words, values)
         self._unseen = before
+
+    def _report_old_name(self, node: Node, word: str, present_name: str) -> None:
+        message = f"'{word}' is an old name for {present_name}"
+        self._find(NOTE, "legacy-keyword", message, node, 0, f"write {present_name}")
 
     def _report_visible_agent_word(self, node: Node, word: str) -> None:
         """Report a keyword of the agent that lacks the prefix by which keepalived skips it."""
