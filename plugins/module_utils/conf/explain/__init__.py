@@ -59,7 +59,6 @@ def _all() -> dict[str, Explanation]:
     from . import (  # noqa: PLC0415 - read only when somebody asks
         addresses,
         advice,
-        announce,
         bases,
         checks,
         cluster,
@@ -85,7 +84,6 @@ def _all() -> dict[str, Explanation]:
         vrrp,
         addresses,
         servers,
-        announce,
         packet_rules,
         traps,
         checks,

@@ -72,6 +72,24 @@ vrrp_instance VI_2 {
     }
 }
 
+@ instance VI_1 of d2 with unicast
+vrrp_instance VI_1 {
+    ... interface and VRID
+    priority 100
+    unicast_src_ip 10.0.0.12
+    unicast_peer {
+        10.0.0.11
+    }
+    ... VIP/24
+}
+
+@ active_active instance VI_1
+vrrp_instance VI_1 {
+    ... interface and VRID
+    @lvs_agent active_active
+    ... VIP
+}
+
 @ sync group of VI_1 and VI_2
 vrrp_sync_group G {
     group {

@@ -229,15 +229,7 @@ too.
       ... VIP/24
   }
   # director d2
-  vrrp_instance VI_1 {
-      ... interface and VRID
-      priority 100
-      unicast_src_ip 10.0.0.12
-      unicast_peer {
-          10.0.0.11
-      }
-      ... VIP/24
-  }
+  ... instance VI_1 of d2 with unicast
 
 @ peer-unknown
 A unicast_peer is not the address of any director. It is probably mistyped or out of date.
@@ -253,15 +245,7 @@ A unicast_peer is not the address of any director. It is probably mistyped or ou
       ... VIP/24
   }
   # director d2
-  vrrp_instance VI_1 {
-      ... interface and VRID
-      priority 100
-      unicast_src_ip 10.0.0.12
-      unicast_peer {
-          10.0.0.11
-      }
-      ... VIP/24
-  }
+  ... instance VI_1 of d2 with unicast
 
 @ address-off-subnet
 The address is in no subnet of its interface, so hosts on the segment cannot reach it. This is only checked if the

@@ -294,11 +294,7 @@ between lvs-agents.
 +     @lvs_agent peer 10.0.0.3
 +     @lvs_agent peer_key 0123456789abcdef0123456789abcdef
 + }
-  vrrp_instance VI_1 {
-      ... interface and VRID
-      @lvs_agent active_active
-      ... VIP
-  }
+  ... active_active instance VI_1
 
 @ shared-obstacle
 All directors answer for the address with the same MAC address, on the interface of the instance. That works only for
@@ -324,11 +320,7 @@ moves to another director.
       @lvs_agent peer 10.0.0.3
       @lvs_agent peer_key 0123456789abcdef0123456789abcdef
   }
-  vrrp_instance VI_1 {
-      ... interface and VRID
-      @lvs_agent active_active
-      ... VIP
-  }
+  ... active_active instance VI_1
 - virtual_server 10.0.0.1 80 {
 -     lvs_method DR
 -     lvs_sched rr
@@ -345,11 +337,7 @@ but with active_active each director has other connections.
       @lvs_agent peer 10.0.0.3
       @lvs_agent peer_key 0123456789abcdef0123456789abcdef
   }
-  vrrp_instance VI_1 {
-      ... interface and VRID
-      @lvs_agent active_active
-      ... VIP
-  }
+  ... active_active instance VI_1
   virtual_server 10.0.0.1 80 {
 -     lvs_method NAT
 +     lvs_method DR
