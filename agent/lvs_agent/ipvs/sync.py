@@ -1,6 +1,6 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Encodes and decodes the kernel's connection sync protocol, version 1, which a master daemon sends to 224.0.0.81:8848.
+"""Encodes and splits the kernel's connection sync protocol, version 1, which a master daemon sends to 224.0.0.81:8848.
 
 Layouts from net/netfilter/ipvs/ip_vs_sync.c; everything is in network order. One UDP datagram is a header of 8 bytes
 and up to 255 records, each beginning at a multiple of four:
@@ -17,7 +17,7 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from socket import AF_INET, AF_INET6, inet_ntop, inet_pton
+from socket import AF_INET, AF_INET6, inet_pton
 from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.text import octets
@@ -36,7 +36,7 @@ _CLIENT_FIELDS = struct.Struct("!10sH8sI")  # a record with only its client port
 _SEQUENCES = struct.Struct("!6I")
 _TYPE_INET6 = 0x01
 _LENGTH = 0x0FFF  # of the second field; the bits above are the record's version, 0
-_SEQ_DATA, _PE_DATA, _PE_NAME, _OPTIONAL = 1, 2, 3, 0x40
+_SEQ_DATA, _PE_DATA, _PE_NAME = 1, 2, 3
 MAX_RECORDS = 255  # records in a datagram
 
 
@@ -169,14 +169,11 @@ def _datagram(syncid: int, parts: list[bytes]) -> bytes:
     return _HEADER.pack(0, syncid, _HEADER.size + len(body), len(parts), 1, 0) + body
 
 
-def read(datagram: bytes) -> tuple[int, tuple[Record, ...]]:
-    """Decode a version 1 datagram to (syncid, records). Raises ValueError for those that the kernel drops too."""
-    syncid, encoded = split(datagram)
-    return syncid, tuple(map(_read_record, encoded))
-
-
 def split(datagram: bytes) -> tuple[int, list[bytes]]:
-    """Like `read`, but the records stay encoded, and their options are not checked."""
+    """Split a datagram into its syncid and its encoded records, whose options are not checked.
+
+    Raises ValueError for a datagram that the kernel drops too.
+    """
     if len(datagram) < _HEADER.size:
         raise ValueError("sync datagram shorter than its header")
     reserved, syncid, size, count, version, spare = _HEADER.unpack_from(datagram)
@@ -196,45 +193,3 @@ def split(datagram: bytes) -> tuple[int, list[bytes]]:
         encoded.append(datagram[offset : offset + length])
         offset += _aligned(length)
     return syncid, encoded
-
-
-def _read_record(encoded: bytes) -> Record:
-    kind, protocol, _length, flags, state, cport, vport, dport, fwmark, timeout = _RECORD.unpack_from(encoded)
-    family, wide = (AF_INET6, 16) if kind else (AF_INET, 4)
-    start, options = _RECORD.size, _RECORD.size + 3 * wide
-    client, virtual, destination = (inet_ntop(family, encoded[at : at + wide]) for at in range(start, options, wide))
-    parameters = dict(_options(encoded[options:]))
-    sequences = parameters.get(_SEQ_DATA)
-    if sequences is not None and len(sequences) != _SEQUENCES.size:
-        raise ValueError(f"sync record with {len(sequences)} bytes of sequence data")
-    return Record(
-        protocol,
-        client,
-        cport,
-        virtual,
-        vport,
-        destination,
-        dport,
-        flags,
-        state,
-        fwmark,
-        timeout,
-        Sequences._make(_SEQUENCES.unpack(sequences)) if sequences is not None else None,
-        parameters.get(_PE_NAME, b"").decode("ascii", "replace"),
-        parameters.get(_PE_DATA, b""),
-    )
-
-
-def _options(data: bytes) -> Iterator[tuple[int, bytes]]:
-    """The options as (type, value). Raises ValueError for an unknown one that is not marked as optional."""
-    offset = 0
-    while offset < len(data):
-        if offset + 2 > len(data) or offset + 2 + data[offset + 1] > len(data):
-            raise ValueError("sync record ends within an option")
-        kind, length = data[offset], data[offset + 1]
-        option_type = kind & ~_OPTIONAL
-        if option_type in (_SEQ_DATA, _PE_DATA, _PE_NAME):
-            yield option_type, data[offset + 2 : offset + 2 + length]
-        elif not kind & _OPTIONAL:
-            raise ValueError(f"sync record with an option of type {kind}")
-        offset += 2 + length

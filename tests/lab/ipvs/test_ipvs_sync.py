@@ -16,6 +16,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from netns import Host, becomes, bridge, get, plug, wait
+from sync_records import read_datagram
 
 from lvs_agent.checker_process.sync_daemons import MIN_BACKUP_MAXLEN, SyncDaemons, plan_changes
 from lvs_agent.ipvs import sync
@@ -77,14 +78,14 @@ def test_what_the_master_daemon_sends(hosts):
     records, raw = [], []
     while len({(record.client_port) for record in records}) < 6:  # five connections and their template
         datagram = heard.recv(65535)
-        syncid, batch = sync.read(datagram)
+        syncid, batch = read_datagram(datagram)
         assert syncid == 7
         raw.append(datagram)
         records += batch
     heard.close()
     # Byte for byte what we would have sent.
     for datagram in raw:
-        assert list(sync.datagrams(7, sync.read(datagram)[1], 1472)) == [datagram]
+        assert list(sync.datagrams(7, read_datagram(datagram)[1], 1472)) == [datagram]
     with director, Ipvs() as ipvs:
         known = {(entry.client, entry.client_port, entry.destination) for entry in ipvs.connections()}
         ipvs.stop_daemon(STATE_MASTER)
@@ -104,7 +105,7 @@ def test_a_master_relays_its_daemon_without_reading_its_table(hosts, monkeypatch
     hosts["server"].web()
 
     def send(*bodies):
-        for syncid, records in (sync.read(wire.decode(body).data) for body in bodies):
+        for syncid, records in (read_datagram(wire.decode(body).data) for body in bodies):
             clients.update((syncid, record.client) for record in records)
 
     with contextlib.closing(Loop()) as loop, contextlib.closing(Exchange(loop)) as exchange:

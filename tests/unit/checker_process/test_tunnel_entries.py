@@ -10,9 +10,9 @@ from types import SimpleNamespace
 
 import pytest
 from scenarios.directors.processes import LoneLoop
+from sync_records import read_datagram
 
 from lvs_agent.checker_process import tunnel_entries_io
-from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.connections import Connection
 from lvs_agent.ipvs.diff import Change, Verb
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
@@ -49,7 +49,7 @@ class Kernel:
     def sendto(self, datagram, _place):
         self._fail_at("send")
         if self.has_passed_filter():
-            self.repaired += [record.destination for record in sync.read(datagram)[1]]
+            self.repaired += [record.destination for record in read_datagram(datagram)[1]]
 
     def has_passed_filter(self):
         return self.failing_step != "receive"

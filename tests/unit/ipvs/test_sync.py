@@ -9,6 +9,7 @@ from socket import IPPROTO_TCP, IPPROTO_UDP
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from sync_records import read_datagram
 
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.table import Forward
@@ -24,7 +25,7 @@ ONE = bytes.fromhex(
 
 @pytest.mark.parametrize("datagram", KERNEL, ids=range(len(KERNEL)))
 def test_the_kernels_datagrams_read_and_written_again(datagram):
-    syncid, records = sync.read(datagram)
+    syncid, records = read_datagram(datagram)
     assert syncid == 7
     assert {(r.protocol, r.client, r.virtual, r.virtual_port, r.destination, r.flags & 7) for r in records} == {
         (IPPROTO_TCP, "10.1.0.10", "10.1.0.100", 80, "10.1.0.12", Forward.DR)
@@ -33,7 +34,7 @@ def test_the_kernels_datagrams_read_and_written_again(datagram):
 
 
 def test_the_kernel_sent_the_template_too():
-    templates = [r for d in KERNEL for r in sync.read(d)[1] if r.flags & sync.F_TEMPLATE]
+    templates = [r for d in KERNEL for r in read_datagram(d)[1] if r.flags & sync.F_TEMPLATE]
     assert templates
     assert {r.client_port for r in templates} == {0}
 
@@ -41,7 +42,7 @@ def test_the_kernel_sent_the_template_too():
 def test_fields():
     flags = sync.F_NOOUTPUT | Forward.DR
     record = sync.Record(IPPROTO_TCP, "10.0.0.10", 0x8EE0, "10.0.0.100", 80, "10.0.0.22", 80, flags, 1, 0, 900)
-    assert sync.read(ONE) == (7, (record,))
+    assert read_datagram(ONE) == (7, (record,))
     assert list(sync.datagrams(7, [record], 1472)) == [ONE]
 
 
@@ -73,13 +74,13 @@ def records(addresses):
 @given(st.lists(records(v4) | records(v6), max_size=9), st.integers(200, 400))
 def test_read_of_written(sent, maxlen):
     written = list(sync.datagrams(5, sent, maxlen))
-    assert [record for datagram in written for record in sync.read(datagram)[1]] == sent
-    assert all(len(datagram) <= maxlen and sync.read(datagram)[0] == 5 for datagram in written)
+    assert [record for datagram in written for record in read_datagram(datagram)[1]] == sent
+    assert all(len(datagram) <= maxlen and read_datagram(datagram)[0] == 5 for datagram in written)
 
 
 def test_no_more_records_than_a_datagram_can_count():
-    written = list(sync.datagrams(7, sync.read(ONE)[1] * 300, 65535))
-    assert [len(sync.read(datagram)[1]) for datagram in written] == [255, 45]
+    written = list(sync.datagrams(7, read_datagram(ONE)[1] * 300, 65535))
+    assert [len(read_datagram(datagram)[1]) for datagram in written] == [255, 45]
 
 
 @pytest.mark.parametrize(
@@ -102,9 +103,9 @@ def test_no_more_records_than_a_datagram_can_count():
 )
 def test_what_is_refused(datagram, words):
     with pytest.raises(ValueError, match=words):
-        sync.read(datagram)
+        read_datagram(datagram)
 
 
 def test_an_option_that_may_be_passed_over_is():
     more = ONE[:3] + b"\x30" + ONE[4:11] + b"\x28" + ONE[12:] + b"\x44\2\0\0"
-    assert sync.read(more) == sync.read(ONE)
+    assert read_datagram(more) == read_datagram(ONE)

@@ -7,6 +7,7 @@ from __future__ import annotations
 from socket import AF_INET, AF_INET6
 
 import pytest
+from sync_records import read_datagram
 
 from lvs_agent.ipvs import sync, transfer
 from lvs_agent.ipvs.connections import read
@@ -56,7 +57,7 @@ def test_one(line: str, flags: int, state: int, mark: int) -> None:
     assert (record.flags, record.state, record.fwmark) == (flags, state, mark)
     assert record.timeout == int(line.rsplit(maxsplit=1)[-1]) + 1
     (datagram,) = sync.datagrams(7, [record], 1400)
-    assert sync.read(datagram) == (7, (record,))
+    assert read_datagram(datagram) == (7, (record,))
     assert list(transfer.encode([HEAD, line], transfer.Ways(TABLE))) == [sync.record(record)]
     assert transfer.find_key(line) == sync.find_key(sync.record(record))
     assert transfer.find_key(HEAD) == b""

@@ -9,7 +9,9 @@ import socket
 from socket import AF_INET
 from typing import TYPE_CHECKING, Any, Callable
 
-from lvs_agent.ipvs import sync, transfer
+from sync_records import read_datagram
+
+from lvs_agent.ipvs import transfer
 from lvs_agent.ipvs.stats import STATE_BACKUP, Daemon
 from lvs_agent.ipvs.table import Destination, Forward, Service, ServiceKey, table
 
@@ -60,7 +62,7 @@ class Kernel:
             if self.loses:
                 self.loses -= 1
                 continue
-            syncid, records = sync.read(datagram)
+            syncid, records = read_datagram(datagram)
             assert syncid == 7
             for one in records:
                 packed = int.from_bytes(socket.inet_aton(one.client), "big")

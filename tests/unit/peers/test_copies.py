@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from linked_pair import HEAD, TABLE, line
+from sync_records import read_datagram
 
 from lvs_agent.ipvs import sync
 from lvs_agent.ipvs.transfer import DEFAULT_TIMEOUTS
@@ -58,7 +59,7 @@ class Master:
         for _turn in range(3):
             self.loop.turn(0)
         messages, self.sent = self.sent, []
-        return [sync.read(message.data) for message in messages]
+        return [read_datagram(message.data) for message in messages]
 
 
 @pytest.fixture
