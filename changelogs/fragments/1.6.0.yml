@@ -110,3 +110,4 @@ bugfixes:
   - UDP senders reach a VIP that returns, and a floating IP no longer slows down the host's other UDP flows.
   - Adding a VIP no longer runs its sync group's notify scripts.
   - Hundreds of tracked VIPs start and move quickly.
+  - The report of ``incident`` shows no outage of a VIP before it was added or after it was removed.

@@ -12,14 +12,9 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from .reloads import ADDITIONS, RELOAD_TIME, REMOVED
-
 if TYPE_CHECKING:
     from ...module_utils.incident.changes_io import Router
     from .events import Event, Log
-
-FIRST_ELECTION = 10.0
-"""The time in seconds that a new virtual router may take to get its first master."""
 
 
 class Member(NamedTuple):
@@ -196,54 +191,6 @@ def known_since(host: str, log: Log, routers: Routers) -> dict[str, float]:
             if since.get(change.router, math.inf) == math.inf:
                 since[change.router] = lost if change.before else one.at
     return since
-
-
-def find_absences(logs: Mapping[str, Log], routers: Routers) -> list[Span]:
-    """The times in which reloads prove that no director had a router in its file, as spans without a host."""
-    states = [one for log in logs.values() for one in log.events if one.kind == "vrrp-state"]
-    moves = sorted((move(one, routers) for one in states), key=lambda one: one.at)
-    earlier = {(one.host, move(one, routers).router) for log in logs.values() for one in log.before}
-    absences = []
-    for router in dict.fromkeys(one.router for one in moves if one.reason.endswith((*ADDITIONS, REMOVED))):
-        own = [one for one in moves if one.router == router]
-        last_lines = {one.host: one.at for one in own}
-        # A director whose engine is down logs no removal, but its file lacks the router by now.
-        kept_until = {**last_lines, **dict.fromkeys(routers.of(router), math.inf)}
-        first_moves = {one.host: one for one in reversed(own)}
-        having = {host for host in kept_until if _had_router(first_moves.get(host), (host, router) in earlier)}
-        absent_since = -math.inf if not having and own[0].reason.endswith(ADDITIONS) else None
-        for one in own:
-            if one.reason == REMOVED:
-                having = {host for host in having - {one.host} if kept_until[host] > one.at}
-                if not having and absent_since is None:
-                    absent_since = one.at
-                continue
-            having.add(one.host)
-            if absent_since is not None:
-                absences.append(Span(router, "", absent_since, _find_due_time(one, moves)))
-                absent_since = None
-        if absent_since is not None:
-            absences.append(Span(router, "", absent_since, None))
-    return absences
-
-
-def _had_router(first: Move | None, has_earlier_lines: bool) -> bool:
-    """Whether a host had a router at the beginning of the requested time. first: its first move in that time."""
-    if first is None:
-        return has_earlier_lines
-    return not first.reason.endswith(ADDITIONS) and (has_earlier_lines or first.before != "INIT")
-
-
-def _find_due_time(start: Move, moves: Sequence[Move]) -> float:
-    """Since when a new router should have had a master: after a prompt election, unless it may replace another."""
-    if any(one.reason == REMOVED and 0 <= start.at - one.at <= RELOAD_TIME for one in moves):
-        return start.at
-    later = [one for one in moves if one.router == start.router and one.at >= start.at]
-    elected = next((one.at for one in later if one.after == "MASTER"), math.inf)
-    # The backups get the router first, and in a sync group they wait until the play has reached the master.
-    additions = [one for one in later if one.reason in ADDITIONS] if start.after == "BACKUP" else [start]
-    is_prompt = any(0 <= elected - one.at <= FIRST_ELECTION for one in additions)
-    return elected if is_prompt else start.at
 
 
 def find_anomalies(

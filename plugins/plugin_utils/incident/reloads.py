@@ -31,14 +31,14 @@ ADDITIONS = (ADDED, INSTALLED)
 INSTALL_TIME = 180.0
 """The longest time in seconds from the start of a first engine until its revision is confirmed."""
 _RENEWED = "a reload started it anew"
-_ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
+ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
 
 
 def mark_routers(events: Sequence[Event]) -> list[Event]:
     """The events of one host, with the true reason for each router that a reload has started or stopped."""
     reloads = [one.at for one in events if one.kind == "reloaded"]
     ends = ("stopped", "killed", "child-died")
-    engine_events = [one.at for one in events if one.kind in ends or _ENGINE_START.match(one.text)]
+    engine_events = [one.at for one in events if one.kind in ends or ENGINE_START.match(one.text)]
     marked = list(events)
     stops: dict[str, int] = {}
     for position, event in enumerate(events):
@@ -107,7 +107,7 @@ def _begins_anew(event: Event) -> bool:
     """Whether a later reload cannot be that of an earlier revert: the engine has started, or another revert began."""
     if event.kind == "change":
         return bool(event.text)
-    return _ENGINE_START.match(event.text) is not None
+    return ENGINE_START.match(event.text) is not None
 
 
 def merge_removals(events: Sequence[Event]) -> list[Event]:

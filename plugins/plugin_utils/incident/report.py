@@ -15,6 +15,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 from . import capture_events, causes, events, holders, kills, packets, reloads, rows
+from .absences import find_absences
 from .addresses import AddressHistory
 from .clocks import Clock
 from .event_index import EventIndex
@@ -115,9 +116,7 @@ def report(
     doubt = MIN_ANOMALY_TIME + sum(each.uncertainty for each in clocks.values())
     table, less = rows.rows(index)
     spans = sorted((one for one in index.spans if one.within(since, until)), key=lambda one: one.begin or 0.0)
-    anomalies = holders.find_anomalies(
-        [*spans, *holders.find_absences(read, routers)], since, until, doubt, index.known_since
-    )
+    anomalies = holders.find_anomalies([*spans, *find_absences(read, history)], since, until, doubt, index.known_since)
     unserved, outages, missed = find_unserved(index), find_outages(index), _list_missed_adverts(index)
     masters = _masters(spans, history, since, until)
     spells = [spell for one in captures for spell in one.advert_runs]

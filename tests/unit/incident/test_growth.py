@@ -11,7 +11,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.incident import page
 
 from lvs_agent.control import events
 
-from .journals import BEGIN, Host
+from .journals import BEGIN, VIP, Host
 from .test_story import UP, at, build_report, causes, state
 
 ALICE = Signature("alice", "<b>new disk</b>", BEGIN)
@@ -26,6 +26,14 @@ STEPS = {
     "stop": lambda host, when: state(host, when, "MASTER", "INIT", "shutdown").say(when + 1, "stopped"),
     "stop-backup": lambda host, when: state(host, when, "BACKUP", "INIT", "shutdown").say(when + 1, "stopped"),
     "confirm": lambda host, when: host.say(when, "confirmed the revision 1 by alice", by="lvs-guard"),
+    "start-other": lambda host, when: other(host.say(when - 1, "lvs-agent 1.6, Python 3"), when, "INIT", "BACKUP"),
+    "start-both": lambda host, when: other(STEPS["start"](host, when), when, "INIT", "BACKUP"),
+    "stop-other": lambda host, when: other(host, when, "BACKUP", "INIT").say(when + 1, "stopped"),
+    "start-empty": lambda host, when: host.say(when, "lvs-agent 1.6, Python 3"),
+    "stop-empty": lambda host, when: host.say(when, "stopped"),
+    "name-vips": lambda host, when: host.log(when, events.VRRP_ADDRESSES, "VI_1", VIP),
+    "rename": lambda host, _when: host.router.update(instance="other"),
+    "elect-other": lambda host, when: host.log(when, events.VRRP_STATE, "other", "BACKUP", "MASTER", UP),
     "unfile": lambda host, _when: host.router.update(instance="other", addresses=["192.0.2.99"]),
 }
 NIGHTS = {
@@ -46,6 +54,48 @@ NIGHTS = {
     "a play starts stopped engines": ("stop -50, start 100, elect 104, confirm 110", "stop-backup -50", [(0, 104)]),
     "it gets another VRID": ("remove 200, add 200, elect 203", "remove-backup 200, add 200", [(200, 203)]),
 }
+RESTARTS = {
+    "a VIP is added": ("stop-other 100, start-both 130, elect 133", "stop-other 200, start-both 230", []),
+    "it is added after an earlier stop": ("stop-other -50, start-both 130, elect 133", "unfile 0", []),
+    "the first VIP is added": ("stop-empty 100, start 130, elect 133", "stop-empty 200, start 230", []),
+    "a new VIP gets its master late": ("stop-other 100, start-both 130, elect 200", "unfile 0", [(130, 200)]),
+    "a VIP is removed": (
+        "name-vips 1, stop 200, start-other 230, unfile 0",
+        "name-vips 1, stop-backup 100, start-other 130, unfile 0",
+        [],
+    ),
+    "the last VIP is removed": (
+        "stop 200, start-empty 230, unfile 0",
+        "stop-backup 100, start-empty 130, unfile 0",
+        [],
+    ),
+    "it is removed and comes back": (
+        "name-vips 1, stop 200, start-other 230, stop-other 300, start-both 330, elect 333",
+        "name-vips 1, stop-backup 100, start-other 130",
+        [],
+    ),
+    "it comes back after an earlier removal": (
+        "stop -300, start-other -200, stop-other 100, start-both 130, elect 133",
+        "unfile 0",
+        [],
+    ),
+    "a stopped director keeps it": (
+        "name-vips 1, stop 200, start-other 230, unfile 0",
+        "stop-backup 100",
+        [(200, 600)],
+    ),
+    "the start fails": ("stop 200, start-empty 230", "stop-backup 100, start-empty 130", [(200, 600)]),
+    "the second start works": ("stop 200, start-empty 230, start 300, elect 303", "stop-backup 100", [(200, 303)]),
+    "its instance is renamed": (
+        "name-vips 1, stop 200, start-other 230, elect-other 233, rename 0",
+        "name-vips 1, stop-backup 100, start-other 300, rename 0",
+        [(200, 230), (230, 233)],
+    ),
+}
+
+
+def other(host, when, before, after):
+    return host.log(when, events.VRRP_STATE, "other", before, after, "shutdown" if after == "INIT" else "startup")
 
 
 def live(steps):
@@ -61,6 +111,13 @@ def test_a_vip_lacks_a_master_only_while_a_director_has_it_in_its_file(name):
     d1, d2, outages = NIGHTS[name]
     incident = build_report(d1=live(d1), d2=live(d2))
     assert [(round(one["begin"] - BEGIN), round(one["end"] - BEGIN)) for one in incident["odd"]] == outages
+
+
+@pytest.mark.parametrize("name", RESTARTS)
+def test_the_same_holds_for_a_file_that_is_edited_while_the_agent_is_stopped(name):
+    d1, d2, outages = RESTARTS[name]
+    rows = [row for row in build_report(d1=live(d1), d2=live(d2))["odd"] if row["router"] in (VIP, "VI_1")]
+    assert [(round(row["begin"] - BEGIN), round(row["end"] - BEGIN)) for row in rows] == outages
 
 
 @pytest.mark.parametrize(
