@@ -64,6 +64,7 @@ def of_state(move: holders.Move, instance: str, index: EventIndex) -> str:
 
 
 def _fault(move: holders.Move, index: EventIndex) -> str:
+    """Return the reason of a FAULT, with the script's result or the kernel's line about the interface."""
     reason = move.reason
     for word in ("interface", "script"):
         if word not in reason:
@@ -80,6 +81,7 @@ def _fault(move: holders.Move, index: EventIndex) -> str:
 
 
 def _after_advert(move: holders.Move, index: EventIndex) -> str:
+    """Explain why a master stepped down for an advert, and name its sender if the logs prove who that was."""
     rank = move.reason.partition("advert with ")[2]
     doubt = index.doubt(move.host)
     others = index.masters(move.router, move.at, but=move.host)
@@ -87,26 +89,26 @@ def _after_advert(move: holders.Move, index: EventIndex) -> str:
     others = others or index.masters(move.router, move.at, but=move.host, around=doubt)
     if len(others) == 1:
         return f"{move.host} heard {others[0]}, which has {rank}, and stepped down"
-    unknown = f"; {_join_names(index.missing)} could not be asked" if index.missing and not others else ""
+    unknown = f"; {' and '.join(index.missing)} could not be asked" if index.missing and not others else ""
     return f"{move.host} heard another master with {rank}, and stepped down{unknown}"
 
 
 def _explain_takeover(move: holders.Move, instance: str, index: EventIndex) -> _Takeover:
     """Explain a takeover by a backup's timer. That also runs out after an offer, and after adverts that rank lower."""
     member = index.routers.member(move.host, instance)
-    since = move.at - (member.down_interval or 0.0)
+    silent_since = move.at - (member.down_interval or 0.0)
     cause = (
         _after_offer(move, index)
         or _after_resignation(move, member.down_interval or 0.0, index)
-        or _after_host_failure(move, since, index)
+        or _after_host_failure(move, silent_since, index)
     )
     if cause:
         return _Takeover(cause)
-    others = index.masters(move.router, since, but=move.host)
+    others = index.masters(move.router, silent_since, but=move.host)
     if not others:
         if index.missing:
-            return _Takeover(f"{move.host} heard no master; {_join_names(index.missing)} could not be asked")
-        proved = since >= index.known_since.get(move.router, math.inf)
+            return _Takeover(f"{move.host} heard no master; {' and '.join(index.missing)} could not be asked")
+        proved = silent_since >= index.known_since.get(move.router, math.inf)
         return _Takeover("nobody was master" if proved else f"{move.host} heard no master")
     other = others[0]
     other_member = index.routers.of(move.router).get(other)
@@ -114,11 +116,16 @@ def _explain_takeover(move: holders.Move, instance: str, index: EventIndex) -> _
     request = index.last(other, "mastership-request", other_instance, at=move.at, within=REQUEST_WINDOW)
     if request and request.fields["what"] == "standby":
         return _Takeover(f"{other} was asked to stand by")
-    own, theirs = _find_priority(move.host, member, move.at, index), _find_priority(other, other_member, move.at, index)
-    if member.preempt and own is not None and theirs is not None and own > theirs:
+    priority, other_priority = (
+        _find_priority(move.host, member, move.at, index),
+        _find_priority(other, other_member, move.at, index),
+    )
+    if member.preempt and priority is not None and other_priority is not None and priority > other_priority:
         return _Takeover(f"it ranks higher than {other}, which was master")
     takeover = _explain_silence(other, move, member, index)
-    return takeover._replace(reason=takeover.reason + _describe_reloads((other, move.host), since, move.at, index))
+    return takeover._replace(
+        reason=takeover.reason + _describe_reloads((other, move.host), silent_since, move.at, index)
+    )
 
 
 def find_unheard_master(move: holders.Move, instance: str, index: EventIndex) -> tuple[str, float] | None:
@@ -178,14 +185,17 @@ def _describe_reloads(hosts: tuple[str, ...], since: float, at: float, index: Ev
 
 
 def _after_offer(move: holders.Move, index: EventIndex) -> str:
-    """The master offered its addresses. It stays master until it hears its successor, so it logs its reason later."""
+    """Explain a takeover by the old master's offer of its VIPs, or return ''.
+
+    That host stays master until it hears its successor, so it logs its reason after the takeover.
+    """
     for span in index.ended(move.router, move.at - index.doubt(*index.clocks), move.at + CAUSE_WINDOW, but=move.host):
-        for left in _list_last_moves(span, index):
-            if left.after != "BACKUP" or not left.reason or left.reason.startswith(_INVOLUNTARY):
+        for last_move in _list_last_moves(span, index):
+            if last_move.after != "BACKUP" or not last_move.reason or last_move.reason.startswith(_INVOLUNTARY):
                 continue
-            if left.reason == "standby":
+            if last_move.reason == "standby":
                 return f"{span.host} was asked to stand by"
-            return f"{span.host} gave way: {_PLAIN.get(left.reason, left.reason)}"
+            return f"{span.host} gave way: {_PLAIN.get(last_move.reason, last_move.reason)}"
     return ""
 
 
@@ -193,36 +203,37 @@ def _list_last_moves(span: holders.Span, index: EventIndex) -> list[holders.Move
     """The changes of state with which a mastership has ended."""
     end = span.end or 0.0
     moves = (
-        holders.move(one, index.routers) for one in index.between(span.host, "vrrp-state", end - 0.001, end + 0.001)
+        holders.move(event, index.routers) for event in index.between(span.host, "vrrp-state", end - 0.001, end + 0.001)
     )
-    return [one for one in moves if one.router == span.router]
+    return [change for change in moves if change.router == span.router]
 
 
 def _after_resignation(move: holders.Move, down_interval: float, index: EventIndex) -> str:
-    """The master before it left by itself: in FAULT, or at a stop. A dead link loses its last advert, of priority 0."""
+    """Explain a takeover by the old master's FAULT, stop or kill, or return ''.
+
+    A master that resigns sends an advert with priority 0. If the takeover is late, that advert was lost.
+    """
     slack = index.doubt(move.host)
-    for span in index.ended(
-        move.router, move.at - max(RESIGNATION_WINDOW, down_interval) - slack, move.at + slack, but=move.host
-    ):
+    earliest = move.at - max(RESIGNATION_WINDOW, down_interval) - slack
+    for span in index.ended(move.router, earliest, move.at + slack, but=move.host):
         end = span.end or 0.0
-        for left in _list_last_moves(span, index):
-            if left.after not in ("FAULT", "INIT"):
+        for last_move in _list_last_moves(span, index):
+            if last_move.after not in ("FAULT", "INIT"):
                 continue
-            if left.reason.startswith(KILLED):
-                return f"{span.host} stopped being master at {clock(end)}: {left.reason}"
-            reason = _PLAIN.get(left.reason, left.reason) or left.after
-            if move.at - end <= RESIGNATION_WINDOW + slack or left.reason.startswith(
-                ENDED
-            ):  # it sends no last advert then
+            if last_move.reason.startswith(KILLED):
+                return f"{span.host} stopped being master at {clock(end)}: {last_move.reason}"
+            reason = _PLAIN.get(last_move.reason, last_move.reason) or last_move.after
+            is_prompt = move.at - end <= RESIGNATION_WINDOW + slack
+            sent_no_advert = last_move.reason.startswith(ENDED)
+            if is_prompt or sent_no_advert:
                 return f"{span.host} stepped down at {clock(end)}: {reason}"
             return f"{span.host} stepped down at {clock(end)}, and its last advert did not reach {move.host}: {reason}"
     return ""
 
 
 def _after_host_failure(move: holders.Move, since: float, index: EventIndex) -> str:
-    """The previous master stopped without a last advert. The last minute of its journal may be lost."""
+    """Explain a takeover by the end of the old master's host, or return ''. Its journal may lack the last minute."""
     for span in index.ended(move.router, move.at - 60.0, move.at + index.doubt(move.host, move.host), but=move.host):
-        end = span.end or 0.0
         start = index.crashed.get(span)
         if start is not None and start.at > since:
             end = start.fields["last"]
@@ -238,34 +249,30 @@ def _find_priority(host: str, member: holders.Member | None, at: float, index: E
     change = index.last(host, "vrrp-priority", member.instance, at=at, within=math.inf)
     if change is None:
         return member.priority
-    later = index.between(host, "vrrp-state", change.at + CAUSE_WINDOW, at)
-    has_restarted = any(one.fields.get("from") == "INIT" for one in later)
+    later_states = index.between(host, "vrrp-state", change.at + CAUSE_WINDOW, at)
+    has_restarted = any(event.fields.get("from") == "INIT" for event in later_states)
     return member.priority if has_restarted else int(change.fields["to"])
 
 
 def _blocked_timer(host: str, move: holders.Move, index: EventIndex) -> Event | None:
-    """The log line of a master that was blocked at that time, which it writes when it continues."""
+    """Return the line in which a master says, when it continues, that it was blocked at the time of a move."""
     member = index.routers.of(move.router).get(host)
     event = index.last(host, "timer-late", member.instance, at=move.at + 60.0, within=62.0) if member else None
-    was_blocked = event and event.at - float(event.fields["seconds"]) <= move.at <= event.at + index.doubt(
-        host, move.host
-    )
-    return event if was_blocked else None
+    if event is None:
+        return None
+    blocked_since = event.at - float(event.fields["seconds"])
+    return event if blocked_since <= move.at <= event.at + index.doubt(host, move.host) else None
 
 
-def _join_names(names: tuple[str, ...]) -> str:
-    return " and ".join(names)
-
-
-def of_server(one: Event, index: EventIndex) -> str:
+def of_server(change: Event, index: EventIndex) -> str:
     """The reason why a real server went down or came back."""
-    service, server = one.fields.get("virtual_server", ""), one.fields.get("real_server", "")
-    event = index.last(one.host, "check", service, server, at=one.at + 0.01, within=5.0)
+    service, server = change.fields.get("virtual_server", ""), change.fields.get("real_server", "")
+    event = index.last(change.host, "check", service, server, at=change.at + 0.01, within=5.0)
     event = event or index.last(
-        one.host, "check", "", server, at=one.at + 0.01, within=5.0
+        change.host, "check", "", server, at=change.at + 0.01, within=5.0
     )  # keepalived names no service
     if event:
         fields = event.fields
         return f"{fields.get('check', 'its check')} {fields.get('result', '')}: {fields.get('text', '')}".rstrip(": ")
-    drain = index.last(one.host, "drain", at=one.at + 0.01, within=5.0)
+    drain = index.last(change.host, "drain", at=change.at + 0.01, within=5.0)
     return "at an operator's request" if drain else ""

@@ -89,17 +89,19 @@ def of_host(host: str, log: HostLog, clock: Clock) -> Log:
 
 
 def _shorten_reason(text: str) -> str:
-    """The reason of a revert without the journal or the traceback that it quotes, but with the last exception."""
+    """Return the reason of a revert in one line. Of a journal or traceback in it, only the last exception stays."""
     reason, *details = _DETAILS.split(text, maxsplit=1)
-    return " ".join([*reason.split(), *_EXCEPTION.findall("".join(details))[-1:]])
+    exceptions = _EXCEPTION.findall("".join(details))
+    return " ".join([*reason.split(), *exceptions[-1:]])
 
 
 def _of_guard(host: str, at: float, text: str) -> Event:
+    """Return the event for a line of the guard: a revert, a confirmed revision, or the remainder of a split text."""
     if text.startswith(_REVERTING):
         line = _shorten_reason(text)
         change = {"what": REVERTED, "reasons": [line[len(_REVERTING) :].strip(": ")], "difference": []}
         return Event(at, host, "change", line, change, WARNING)
-    return Event(at, host, "revision" if text.startswith(_CONFIRMED) else "line", text, {})  # logger splits a long text
+    return Event(at, host, "revision" if text.startswith(_CONFIRMED) else "line", text, {})
 
 
 def _of_entry(host: str, at: float, entry: Entry, translate: Translator) -> list[Event]:

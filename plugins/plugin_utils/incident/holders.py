@@ -90,63 +90,65 @@ class Routers:
             return entry
         router = self._names.get(instance, instance)
         others = self.of(router).values()
-        return Member(router, instance, down_interval=next((one.down_interval for one in others), None))
+        return Member(router, instance, down_interval=next((other.down_interval for other in others), None))
 
     def of(self, router: str) -> dict[str, Member]:
         """The members of a router, by host."""
-        return {host: one for (host, _name), one in self._members.items() if one.router == router}
+        return {host: member for (host, _name), member in self._members.items() if member.router == router}
 
     def having(self, addresses: Iterable[str]) -> str:
         """The router with one of these virtual addresses, '' if there is none."""
-        return next((self._by_address[one] for one in addresses if one in self._by_address), "")
+        return next((self._by_address[address] for address in addresses if address in self._by_address), "")
 
     def on(self, host: str) -> list[str]:
         """The routers in the file of a host."""
-        return [one.router for (name, _instance), one in self._members.items() if name == host]
+        return [member.router for (name, _instance), member in self._members.items() if name == host]
 
     def addresses(self, router: str) -> tuple[str, ...]:
         """The virtual addresses of a router, if they are known."""
-        return next((one.addresses for one in self._members.values() if one.router == router and one.addresses), ())
+        return next(
+            (member.addresses for member in self._members.values() if member.router == router and member.addresses), ()
+        )
 
 
-def move(one: Event, routers: Routers) -> Move:
+def move(event: Event, routers: Routers) -> Move:
     """The change of state in an event of the kind vrrp-state."""
-    fields = one.fields
-    router = routers.member(one.host, fields.get("vrrp_instance", "")).router
-    return Move(one.at, one.host, router, fields.get("from", ""), fields.get("to", ""), fields.get("reason", ""))
+    fields = event.fields
+    router = routers.member(event.host, fields.get("vrrp_instance", "")).router
+    return Move(event.at, event.host, router, fields.get("from", ""), fields.get("to", ""), fields.get("reason", ""))
 
 
 def spans(log: Log, routers: Routers) -> list[Span]:
     """The times in which one host was master of each router, in order. They end when the host goes down."""
-    held: dict[str, float | None] = {}
+    master_since: dict[str, float | None] = {}
     result: list[Span] = []
-    starts = [one for one in log.events if one.kind == "start"]
-    for one in log.before:
-        earlier_move = move(one, routers)
+    for event in log.before:
+        earlier_move = move(event, routers)
         if earlier_move.after == "MASTER":
-            held[earlier_move.router] = None
+            master_since[earlier_move.router] = None
         else:
-            held.pop(earlier_move.router, None)
-    seen: set[str] = set(held)
-    for one in log.events:
-        if one in starts:
-            last = one.fields["last"]
+            master_since.pop(earlier_move.router, None)
+    logged_routers: set[str] = set(master_since)
+    for event in log.events:
+        if event.kind == "start":
+            last = event.fields["last"]
             result += [
-                Span(router, one.host, begin, last if last is not None else one.at) for router, begin in held.items()
+                Span(router, event.host, begin, last if last is not None else event.at)
+                for router, begin in master_since.items()
             ]
-            held.clear()
-        if one.kind != "vrrp-state":
+            master_since.clear()
+        if event.kind != "vrrp-state":
             continue
-        change = move(one, routers)
-        if change.before == "MASTER" and change.router not in seen:
-            held.setdefault(change.router, None)
-        seen.add(change.router)
+        change = move(event, routers)
+        if change.before == "MASTER" and change.router not in logged_routers:
+            master_since.setdefault(change.router, None)
+        logged_routers.add(change.router)
         if change.after == "MASTER":
-            held.setdefault(change.router, one.at)
-        elif change.router in held:
-            result.append(Span(change.router, one.host, held.pop(change.router), one.at))
-    host = next((one.host for one in (*log.events, *log.before)), "")
-    return [*result, *(Span(router, host, begin, None) for router, begin in held.items())]
+            master_since.setdefault(change.router, event.at)
+        elif change.router in master_since:
+            result.append(Span(change.router, event.host, master_since.pop(change.router), event.at))
+    host = next((event.host for event in (*log.events, *log.before)), "")
+    return [*result, *(Span(router, host, begin, None) for router, begin in master_since.items())]
 
 
 def extend_span(span: Span, start: float, moves: Iterable[Move], spans: Iterable[Span], routers: Routers) -> Span:
@@ -157,16 +159,18 @@ def extend_span(span: Span, start: float, moves: Iterable[Move], spans: Iterable
     """
     alive = silent = span.end or 0.0
     taken_over = False
-    for one in moves:
-        if one.router != span.router or one.host == span.host or not alive < one.at < start:
+    for change in moves:
+        if change.router != span.router or change.host == span.host or not alive < change.at < start:
             continue
-        if one.after == "MASTER" and one.reason in ("down timer expired", "") and not taken_over:
-            member = routers.of(span.router).get(one.host)
-            silent, taken_over = one.at - ((member and member.down_interval) or 0.0), True
-        elif one.before == "MASTER" and one.reason.startswith("advert with"):
-            others = [each for each in spans if each.host not in (span.host, one.host) and each.covers(one.at)]
+        if change.after == "MASTER" and change.reason in ("down timer expired", "") and not taken_over:
+            member = routers.of(span.router).get(change.host)
+            silent, taken_over = change.at - ((member and member.down_interval) or 0.0), True
+        elif change.before == "MASTER" and change.reason.startswith("advert with"):
+            others = [
+                other for other in spans if other.host not in (span.host, change.host) and other.covers(change.at)
+            ]
             if not others:
-                alive, taken_over = one.at, False
+                alive, taken_over = change.at, False
     return span._replace(end=max(alive, silent) if taken_over else alive)
 
 
@@ -182,45 +186,58 @@ class Anomaly(NamedTuple):
 def known_since(host: str, log: Log, routers: Routers) -> dict[str, float]:
     """The time since which the state of each router on a host is known. The first line also contains the state before
     it."""
-    lost = max((one.at for one in log.events if one.kind == "start" and one.fields["last"] is None), default=-math.inf)
+    journal_begin = max(
+        (event.at for event in log.events if event.kind == "start" and event.fields["last"] is None), default=-math.inf
+    )
     since = dict.fromkeys(routers.on(host), math.inf)
-    since.update({move(one, routers).router: lost for one in log.before})
-    for one in log.events:
-        if one.kind == "vrrp-state":
-            change = move(one, routers)
+    since.update({move(event, routers).router: journal_begin for event in log.before})
+    for event in log.events:
+        if event.kind == "vrrp-state":
+            change = move(event, routers)
             if since.get(change.router, math.inf) == math.inf:
-                since[change.router] = lost if change.before else one.at
+                since[change.router] = journal_begin if change.before else event.at
     return since
+
+
+class _Edge(NamedTuple):
+    """The beginning or the end of a span."""
+
+    at: float
+    host: str
+    is_end: bool
 
 
 def find_anomalies(
     all_spans: Sequence[Span], begin: float, end: float, min_seconds: float, since: Mapping[str, float]
 ) -> list[Anomaly]:
-    """The times in which a router had no master or several ones for longer than `min_seconds` seconds.
+    """Return the times in which a router had no master or several ones for longer than `min_seconds` seconds.
 
     all_spans: also those without a host, in which a router needed no master.
     since: the time since which the states of a router are known on all its directors. Only then is it certain that
     there was no master.
     """
-    rows: list[Anomaly] = []
-    by_router: dict[str, list[Span]] = {}
-    for one in all_spans:
-        by_router.setdefault(one.router, []).append(one)
-    for router, router_spans in by_router.items():
-        changes: list[tuple[float, int, str]] = []
-        for one in router_spans:
-            changes.append((begin if one.begin is None else max(begin, one.begin), 1, one.host))
-            changes.append((end if one.end is None else min(end, one.end), -1, one.host))
-        holders: list[str] = []
-        last = begin
-        for at, sign, host in [*sorted(changes, key=lambda each: (each[0], -each[1])), (end, 0, "")]:
-            first = last if holders else max(last, since.get(router, math.inf))
-            masters = tuple(sorted(filter(None, holders)))
-            if at - first > min_seconds and (not holders or len(masters) > 1):
-                rows.append(Anomaly(router, masters, first, at))
-            last = max(at, last)
-            if sign > 0:
-                holders.append(host)
-            elif sign < 0 and host in holders:
-                holders.remove(host)
-    return sorted(rows, key=lambda row: row.begin)
+    edges: dict[str, list[_Edge]] = {}
+    for span in all_spans:
+        edges.setdefault(span.router, []).extend(
+            (
+                _Edge(begin if span.begin is None else max(begin, span.begin), span.host, is_end=False),
+                _Edge(end if span.end is None else min(end, span.end), span.host, is_end=True),
+            )
+        )
+    anomalies: list[Anomaly] = []
+    for router, router_edges in edges.items():
+        router_edges.sort(key=lambda edge: (edge.at, edge.is_end))
+        open_hosts: list[str] = []
+        previous_at = begin
+        for at, host, is_end in (*router_edges, _Edge(end, "", is_end=True)):
+            masters = tuple(sorted(filter(None, open_hosts)))
+            is_wrong = not open_hosts or len(masters) > 1
+            wrong_since = previous_at if open_hosts else max(previous_at, since.get(router, math.inf))
+            if is_wrong and at - wrong_since > min_seconds:
+                anomalies.append(Anomaly(router, masters, wrong_since, at))
+            previous_at = max(at, previous_at)
+            if not is_end:
+                open_hosts.append(host)
+            elif host in open_hosts:
+                open_hosts.remove(host)
+    return sorted(anomalies, key=lambda anomaly: anomaly.begin)

@@ -30,24 +30,25 @@ _Open = dict[tuple[str, str], "Outage"]
 
 
 def find_unserved(index: EventIndex) -> list[Unserved]:
-    """The times in which a master reported that the requests to a VIP fail, in order."""
+    """Return the times in which a master reported that the requests to a VIP fail, in order."""
     periods: list[Unserved] = []
-    lasting: dict[tuple[str, str], Unserved] = {}
+    open_by_host: dict[str, dict[str, Unserved]] = {}
     for event in index.events:
+        open_periods = open_by_host.setdefault(event.host, {})
         at, target = round(event.at, 3), event.fields.get("target", "")
-        if event.kind in ("not-served", "served-again") and (event.host, target) not in lasting:
-            lasting[event.host, target] = {
+        if event.kind in ("not-served", "served-again") and target not in open_periods:
+            open_periods[target] = {
                 "target": target,
                 "host": event.host,
-                "begin": at if event.kind == "not-served" else None,
+                "begin": at if event.kind == "not-served" else None,  # None: it began before the log
                 "end": None,
                 "ended": "",
                 "text": event.fields.get("text", ""),
             }
-            periods.append(lasting[event.host, target])
-        for key in [key for key in lasting if key[0] == event.host]:
-            if ended := _describe_end(key[1], event, index):
-                lasting.pop(key).update({"end": at, "ended": ended})
+            periods.append(open_periods[target])
+        for open_target in list(open_periods):
+            if ending := _describe_end(open_target, event, index):
+                open_periods.pop(open_target).update({"end": at, "ended": ending})
     return periods
 
 
@@ -58,13 +59,18 @@ def _describe_end(target: str, event: Event, index: EventIndex) -> str:
     if event.kind == "vrrp-state":
         move = holders.move(event, index.routers)
         vips = index.addresses.find(event.host, move.router, event.at).addresses
-        has_target = any(re.search(rf"(?:^|[ \[]){re.escape(vip)}[:\]]\d*(?::\d+)?$", target) for vip in vips)
+        has_target = any(_is_port_of(target, vip) for vip in vips)
         return "no longer master" if move.before == "MASTER" and has_target else ""
     return "engine ended" if event.kind in ("stopped", "start") else ""
 
 
+def _is_port_of(target: str, vip: str) -> bool:
+    """Return whether a target ends with `VIP:PORT` or `[VIP]:PORT`."""
+    return re.search(rf"(?:^|[ \[]){re.escape(vip)}[:\]]\d*(?::\d+)?$", target) is not None
+
+
 def find_outages(index: EventIndex) -> list[Outage]:
-    """The outages in order."""
+    """Return the times in which a director had a real server down, in order."""
     outages: list[Outage] = []
     by_host: dict[str, _Open] = {}
     for event in index.events:
@@ -84,10 +90,12 @@ def find_outages(index: EventIndex) -> list[Outage]:
         elif event.kind in _ENDS:
             ended = _find_ended(event, down)
             if event.kind == "server-removed" and len(ended) > 1:
-                _mark_doubt((down[each] for each in ended), event)
+                _mark_doubt((down[ended_key] for ended_key in ended), event)
                 continue
-            for each in ended:
-                down.pop(each).update({"end": round(event.at, 3), "ended": _ENDS[event.kind], "perhaps_removed": None})
+            for ended_key in ended:
+                down.pop(ended_key).update(
+                    {"end": round(event.at, 3), "ended": _ENDS[event.kind], "perhaps_removed": None}
+                )
     return outages
 
 
@@ -102,6 +110,7 @@ def _find_ended(event: Event, down: _Open) -> list[tuple[str, str]]:
 
 
 def _mark_doubt(outages: Iterable[Outage], event: Event) -> None:
+    """Note on the outages of a server in several services that an event has removed it from one of them."""
     for outage in outages:
         outage["perhaps_removed"] = outage["perhaps_removed"] or round(event.at, 3)
 
@@ -109,19 +118,19 @@ def _mark_doubt(outages: Iterable[Outage], event: Event) -> None:
 def sum_by_server(outages: Iterable[Outage], until: float) -> list[OutageSum]:
     """For each director, how often and for how many seconds in total it had a server of a service down."""
     servers: dict[tuple[str, str, str], OutageSum] = {}
-    for one in outages:
-        key = (one["server"], one["service"], one["host"])
+    for outage in outages:
+        key = (outage["server"], outage["service"], outage["host"])
         before = servers.get(key)
-        seconds = (until if one["end"] is None else one["end"]) - one["begin"]
+        seconds = (until if outage["end"] is None else outage["end"]) - outage["begin"]
         servers[key] = {
-            "server": one["server"],
-            "service": one["service"],
-            "host": one["host"],
+            "server": outage["server"],
+            "service": outage["service"],
+            "host": outage["host"],
             "times": before["times"] + 1 if before else 1,
             "seconds": round(before["seconds"] + seconds if before else seconds, 3),
-            "begin": (before or one)["begin"],
-            "end": one["end"],
-            "ended": one["ended"],
-            "perhaps_removed": one["perhaps_removed"],
+            "begin": (before or outage)["begin"],
+            "end": outage["end"],
+            "ended": outage["ended"],
+            "perhaps_removed": outage["perhaps_removed"],
         }
     return list(servers.values())

@@ -35,41 +35,52 @@ ENGINE_START = re.compile(r"Starting Keepalived|lvs-agent \S+, Python ")
 
 
 def mark_routers(events: Sequence[Event]) -> list[Event]:
-    """The events of one host, with the true reason for each router that a reload has started or stopped."""
-    reloads = [one.at for one in events if one.kind == "reloaded"]
+    """Return the events of one host, with the true reason for each router that a reload has started or stopped.
+
+    The engines log `startup` and `shutdown` for these, as when they start or stop themselves.
+    """
+    reload_times = [event.at for event in events if event.kind == "reloaded"]
     ends = ("stopped", "killed", "child-died")
-    engine_events = [one.at for one in events if one.kind in ends or ENGINE_START.match(one.text)]
+    engine_times = [event.at for event in events if event.kind in ends or ENGINE_START.match(event.text)]
     marked = list(events)
-    stops: dict[str, int] = {}
+    stop_positions: dict[str, int] = {}
     for position, event in enumerate(events):
-        if event.kind != "vrrp-state" or not _is_near(reloads, event.at) or _is_near(engine_events, event.at):
+        if event.kind != "vrrp-state" or not _is_near(reload_times, event.at) or _is_near(engine_times, event.at):
             continue
         name, reason = event.fields.get("vrrp_instance", ""), event.fields.get("reason", "")
         if reason == "shutdown":
-            marked[position], stops[name] = _set_reason(event, REMOVED), position
+            marked[position] = _set_reason(event, REMOVED)
+            stop_positions[name] = position
         elif event.fields.get("from") == "INIT":
-            cause, stop = ADDED, stops.pop(name, None)
-            if stop is not None and event.at - events[stop].at <= RELOAD_TIME:
-                cause, marked[stop] = _RENEWED, _set_reason(events[stop], _RENEWED)
+            cause = ADDED
+            stop_position = stop_positions.pop(name, None)
+            if stop_position is not None and event.at - events[stop_position].at <= RELOAD_TIME:
+                cause = _RENEWED
+                marked[stop_position] = _set_reason(events[stop_position], _RENEWED)
             is_faulty = event.fields.get("to") == "FAULT"
             marked[position] = _set_reason(event, f"{reason}, when {cause}" if is_faulty else cause)
     return marked
 
 
 def mark_installation(events: Sequence[Event]) -> list[Event]:
-    """Return the events of a host without earlier states, with the true reason for the routers of its first play."""
-    confirmed_at = next((one.at for one in events if one.kind == "revision"), -math.inf)
-    marked, started = list(events), set()
+    """Return the events of a host without earlier states, with the true reason for the routers of its first play.
+
+    These are the routers that first start shortly before the guard confirms a revision.
+    """
+    confirmed_at = next((event.at for event in events if event.kind == "revision"), -math.inf)
+    marked, logged_instances = list(events), set()
     for position, event in enumerate(events):
-        if event.kind == "vrrp-state" and (name := event.fields.get("vrrp_instance")) not in started:
-            started.add(name)
-            is_start = (event.fields.get("from"), event.fields.get("reason")) == ("INIT", "startup")
+        name = event.fields.get("vrrp_instance")
+        if event.kind == "vrrp-state" and name not in logged_instances:
+            logged_instances.add(name)
+            is_start = event.fields.get("from") == "INIT" and event.fields.get("reason") == "startup"
             if is_start and 0 <= confirmed_at - event.at <= INSTALL_TIME:
                 marked[position] = _set_reason(event, INSTALLED)
     return marked
 
 
 def _is_near(times: Sequence[float], at: float) -> bool:
+    """Return whether any of these sorted times is within ROUTER_TIME of `at`."""
     return bisect.bisect_left(times, at - ROUTER_TIME) < bisect.bisect_right(times, at + ROUTER_TIME)
 
 

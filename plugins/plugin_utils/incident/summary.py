@@ -55,7 +55,7 @@ _NAMING_HOST = ("vrrp-state", "killed", "change")
 def summary(document: Report) -> list[str]:
     """What the page begins with: the same that its tables show, in sentences. Outages come first."""
     unserved = document["unserved"]
-    lines = [_describe_unserved(one) for one in unserved[:_MAX_UNSERVED]]
+    lines = [_describe_unserved(row) for row in unserved[:_MAX_UNSERVED]]
     if more := len(unserved[_MAX_UNSERVED:]) + document["left_out"]["unserved"]:
         lines.append(f"requests were not served {more} more times")
     for odd in document["odd"][:10]:
@@ -65,21 +65,21 @@ def summary(document: Report) -> list[str]:
     if len(document["odd"]) > 10:
         lines.append(f"that happened {len(document['odd']) + document['left_out']['odd'] - 10} more times")
     lines += _describe_events(document["events"], _LEADING)
-    lines += [f"{one['host']} could not be asked: {one['why']}" for one in document["directors"] if not one["asked"]]
-    for one in document["directors"]:
-        if one["asked"] and abs(one["clock"]["offset"]) >= 1:
-            way = "ahead of" if one["clock"]["offset"] > 0 else "behind"
-            length = format_duration(abs(one["clock"]["offset"]))
-            lines.append(f"{one['host']}'s clock is {length} {way} this controller's; the times here are corrected")
+    lines += [f"{row['host']} could not be asked: {row['why']}" for row in document["directors"] if not row["asked"]]
+    for row in document["directors"]:
+        if row["asked"] and abs(row["clock"]["offset"]) >= 1:
+            way = "ahead of" if row["clock"]["offset"] > 0 else "behind"
+            length = format_duration(abs(row["clock"]["offset"]))
+            lines.append(f"{row['host']}'s clock is {length} {way} this controller's; the times here are corrected")
     lines += _describe_events(document["events"], [topic for topic in _LIMITS if topic not in _LEADING])
-    servers = sorted({add_name(one["server"], document["names"]) for one in document["outages"]})
+    servers = sorted({add_name(row["server"], document["names"]) for row in document["outages"]})
     if servers:
         server_list = ", ".join(servers[:5]) + (f" and {len(servers) - 5} more" if len(servers) > 5 else "")
         lines.append(f"real servers that were down: {server_list}")
     if not lines and document["events"]:
         lines.append("the logs show no outage and no failover in this time; the table has the other events")
     lines = lines or ["nothing happened to an address or a server in this time, as far as the logs show"]
-    hosts = sorted({one["host"] for one in document["masters"] if one["assumed"]})
+    hosts = sorted({row["host"] for row in document["masters"] if row["assumed"]})
     if hosts:
         lines.append(
             f"the VIPs of that time are not in the log of {' and '.join(hosts)}, and the file may have"
@@ -88,19 +88,19 @@ def summary(document: Report) -> list[str]:
     return lines
 
 
-def _describe_unserved(one: Unserved) -> str:
-    """A master reports a failure only when it has lasted, so the time is that of its report."""
-    host, begin, end = one["host"], one["begin"], one["end"]
+def _describe_unserved(period: Unserved) -> str:
+    """Say when a VIP was not served. The times are those of the master's reports, which wait until a failure lasts."""
+    begin, end = period["begin"], period["end"]
     start = "before this time" if begin is None else f"at {clock(begin)}"
     if end is None:
         ending = "its log shows no recovery"
-    elif one["ended"] == "served":
+    elif period["ended"] == "served":
         ending = f"it was served again at {clock(end)}" + (f", {format_duration(end - begin)} later" if begin else "")
     else:
-        event = "it stopped being master" if one["ended"] == "no longer master" else "its engine had ended"
+        event = "it stopped being master" if period["ended"] == "no longer master" else "its engine had ended"
         ending = f"its log shows no recovery until {clock(end)}, when {event}"
-    seen = f": {one['text']}" if one["text"] else ""
-    return f"{one['target']} was not served, as {host} reported {start}{seen}; {ending}"
+    detail = f": {period['text']}" if period["text"] else ""
+    return f"{period['target']} was not served, as {period['host']} reported {start}{detail}; {ending}"
 
 
 def _describe_events(rows: Sequence[EventRow], topics: Sequence[str]) -> list[str]:
@@ -116,29 +116,30 @@ def _describe_events(rows: Sequence[EventRow], topics: Sequence[str]) -> list[st
     shown = [row for topic in topics for row in by_topic[topic][: _LIMITS[topic]]]
     lines = [_describe_row(row) for row in sorted(shown, key=lambda row: row["at"])]
     for topic in topics:
-        rest = by_topic[topic][_LIMITS[topic] :]
-        if rest:
-            lines.append(
-                f"{topic}: {len(rest)} more in the table, the last on {rest[-1]['host']} at {clock(rest[-1]['at'])}"
-            )
+        hidden = by_topic[topic][_LIMITS[topic] :]
+        if hidden:
+            last = hidden[-1]
+            lines.append(f"{topic}: {len(hidden)} more in the table, the last on {last['host']} at {clock(last['at'])}")
     return lines
 
 
 def _join_directors(rows: Sequence[EventRow], seconds: float) -> list[EventRow]:
-    """One row for what several directors have logged alike within so many seconds. Its host names all of them."""
+    """Merge the rows with the same text that different directors have logged within `seconds`, and name all hosts."""
     groups: list[list[EventRow]] = []
-    latest: dict[str, list[EventRow]] = {}
+    latest_groups: dict[str, list[EventRow]] = {}
     for row in rows:
-        group = latest.get(row["what"])
-        if group and row["at"] - group[0]["at"] <= seconds and all(one["host"] != row["host"] for one in group):
+        group = latest_groups.get(row["what"], [])
+        is_recent = bool(group) and row["at"] - group[0]["at"] <= seconds
+        if is_recent and all(member["host"] != row["host"] for member in group):
             group.append(row)
         else:
-            latest[row["what"]] = [row]
-            groups.append(latest[row["what"]])
-    return [{**group[0], "host": ", ".join(sorted(one["host"] for one in group))} for group in groups]
+            latest_groups[row["what"]] = [row]
+            groups.append(latest_groups[row["what"]])
+    return [{**group[0], "host": ", ".join(sorted(row["host"] for row in group))} for group in groups]
 
 
 def _find_topic(row: EventRow) -> str:
+    """Return the key of _LIMITS under which the summary shows a row, or '' if it does not."""
     if row["kind"] == "vrrp-state":
         if "became master" in row["what"]:
             return "takeovers"
