@@ -22,7 +22,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Node
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.records import Cluster, Director
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Nodes, Steps
     from ansible_collections.lvs.cluster.plugins.plugin_utils.health.survey import Survey
@@ -36,7 +36,11 @@ Reports = Mapping[str, "DirectorReport"]
 
 
 class Forecast(NamedTuple):
-    """stations: the masters of each VIP in turn; '' stands for its removal. defaults: those that change unasked."""
+    """What clients will notice of a play.
+
+    stations: by VIP, the hosts that are its master, in order; '' stands for its removal.
+    defaults: a sentence for each default of the short form that changes although the user has not asked for it.
+    """
 
     notices: Sequence[Notice] = ()
     stations: Mapping[str, Sequence[str]] = {}
@@ -44,11 +48,11 @@ class Forecast(NamedTuple):
 
     @property
     def breaks(self) -> bool:
-        """Whether connections end against their will."""
+        """Whether the play breaks connections."""
         return any(notice.breaks for notice in self.notices)
 
     def format(self) -> list[str]:
-        """Return its lines, with what breaks first."""
+        """Return the lines for the operator: a heading, what breaks connections, and then the other notices."""
         texts = [notice.text for notice in sorted(self.notices, key=lambda notice: not notice.breaks)]
         if len(texts) > MAX_NOTICES:
             texts[MAX_NOTICES:] = [f"and {len(texts) - MAX_NOTICES} more"]
@@ -72,28 +76,33 @@ def predict(nodes: Nodes, steps: Steps) -> Forecast:
 
 def predict_change(cluster: Cluster) -> Forecast:
     """Return the forecast for site, upgrade or rollback. Raises RefusalError."""
-    directors, turns = cluster.directors, progress.plan_turns(cluster)
+    turns = progress.plan_turns(cluster)
     if not turns:
         return Forecast()
-    nodes = {host: _describe_start(director) for host, director in directors.items()}
+    nodes = {host: _describe_start(director) for host, director in cluster.directors.items()}
     steps = []
-    for host, step in turns.items():
-        director = directors[host]
-        file, engine = (None, "") if director.leaves else (director.new_file, director.new_engine)
-        if step.restore:
-            file, engine = director.stored_files.get(step.restore.id), step.restore.engine or nodes[host].engine
+    for host, turn in turns.items():
+        director, before = cluster.directors[host], nodes[host]
+        if turn.restore:
+            file, engine = director.stored_files.get(turn.restore.id), turn.restore.engine or before.engine
+        elif director.leaves:
+            file, engine = None, ""
+        else:
+            file, engine = director.new_file, director.new_engine
         is_running = director.initial is not None and bool(director.initial.engine)
-        if is_running and (nodes[host].file is None or (file is None and not director.leaves)):
+        knows_both_files = before.file is not None and (file is not None or director.leaves)
+        if is_running and not knows_both_files:
             return Forecast([Notice(f"it is not known, because the play cannot compare the files of {host}")])
-        after = replace(nodes[host], file=file, engine=engine, is_restarted=director.lacks_version)
-        steps.append((host, replace(after, held=step.hold.instances if step.hold else ())))
+        held = turn.hold.instances if turn.hold else ()
+        steps.append((host, replace(before, file=file, engine=engine, is_restarted=director.lacks_version, held=held)))
     forecast = predict(nodes, steps)
-    if cluster.written is None:
+    if cluster.written is None:  # not the short form
         return forecast
     return forecast._replace(defaults=_list_new_defaults(nodes, steps, cluster.written))
 
 
 def _describe_start(director: Director) -> Node:
+    """Return a director as it is before the play."""
     standing = director.initial
     if standing is None:  # a director that the play is meant for and has not reached is dead
         return Node(None if director.is_selected else director.new_file)
@@ -105,7 +114,9 @@ def predict_maintenance(survey: Survey, order: Sequence[str]) -> Forecast:
     nodes = {host: Node(file) for host, file in survey.expected.items()}
     for host, report in survey.directors.items():
         nodes[host] = Node(nodes[host].file if report["engine"] else None, report["engine"], report["holds"], report)
-    steps = [(host, replace(nodes[host], is_standby=is_standby)) for host in order for is_standby in (True, False)]
+    steps = []
+    for host in order:
+        steps += [(host, replace(nodes[host], is_standby=True)), (host, nodes[host])]
     return predict(nodes, steps)
 
 
@@ -123,13 +134,14 @@ def predict_drain(
     """
     if state == "serving":
         return Forecast()
-    count = max((int(one.get("active", 0)) for one in results), default=0)  # a backup has copies of the master's
+    # No sum, because a backup has copies of the master's connections.
+    count = max((int(result.get("active", 0)) for result in results), default=0)
     until = f" until the reload on {list_names(reloaded)} makes the clients connect again" if reloaded else ""
     texts = [f"{server} will get no new clients; {name_connections(count)} will go on{until}"]
     if successors:
         texts.insert(0, f"{list_names(successors)} will get new clients")
-    if sticky := [one for one in results if one.get("is_sticky")]:
-        has_agents = all("is_backup" in one for one in sticky)  # keepalived keeps no deadline for them
+    if sticky_results := [result for result in results if result.get("is_sticky")]:
+        has_agents = all("is_backup" in result for result in sticky_results)  # keepalived keeps no deadline for them
         when = f"after {seconds} s" if has_agents and state == "drained" else "at once"
         texts.append(f"the sticky clients of {server} may lose their sessions {when}")
     return Forecast([Notice(text) for text in texts])
@@ -137,11 +149,13 @@ def predict_drain(
 
 def predict_weight(server: str, weight: object, results: Sequence[Mapping[str, Any]]) -> Forecast:
     """Return the forecast for the playbook `weight`. results: those of real_server_weight in check mode."""
-    changing = [one for one in results if "diff" in one and one["diff"]["before"] != one["diff"]["after"]]
+    changing = [
+        result for result in results if "diff" in result and result["diff"]["before"] != result["diff"]["after"]
+    ]
     if not changing:
         return Forecast()
     share = f"the weight {weight}" if weight else "the weight of the configuration"
-    notes = dict.fromkeys(note for one in changing for note in one["notes"])
+    notes = dict.fromkeys(note for result in changing for note in result["notes"])
     return Forecast(
         [Notice(f"{server} will get new clients by {share}; its open connections will go on"), *map(Notice, notes)]
     )
@@ -150,28 +164,29 @@ def predict_weight(server: str, weight: object, results: Sequence[Mapping[str, A
 def predict_roll(counts: Mapping[str, int], seconds: int) -> Forecast:
     """Return the forecast for the maintenance of real servers. counts: the open connections of each."""
     fate = f"may finish for {seconds} s, and your tasks may cut the rest"
-    return Forecast([Notice(f"{host} will be drained; {name_connections(n)} {fate}") for host, n in counts.items()])
+    return Forecast(
+        [Notice(f"{host} will be drained; {name_connections(count)} {fate}") for host, count in counts.items()]
+    )
 
 
-def _index_keywords(file: Requirements | None) -> dict[str, Mapping[str, Any]]:
-    if file is None:
-        return {}
-    vips = {item["address"]: router["keywords"] for router in file["routers"] for item in router["addresses"]}
-    return {**vips, **{service["name"]: service["keywords"] for service in file["services"]}}
+def _index_keywords(node: Node) -> dict[str, Mapping[str, Any]]:
+    """Return the keywords in effect on a director, by VIP and by the name of a service."""
+    of_vips = {vip: router["keywords"] for router in node.routers for vip in vip_routes.list_vips(router)}
+    return of_vips | {service["name"]: service["keywords"] for service in node.services}
 
 
 def _list_new_defaults(nodes: Nodes, steps: Steps, written: Mapping[str, Collection[str]]) -> list[str]:
     """Name the keywords of remaining VIPs and services that change, although the user has not written them."""
-    subjects: dict[str, dict[str, None]] = {}
+    names_by_change: dict[str, dict[str, None]] = {}
     for host, after in steps:
-        earlier = _index_keywords(nodes[host].file)
-        for name, now in _index_keywords(after.file).items():
-            was = earlier.get(name, now)
+        old_keywords = _index_keywords(nodes[host])
+        for name, new in _index_keywords(after).items():
+            old = old_keywords.get(name, new)
             for word in DEFAULTS:
-                if word not in written.get(name, ()) and was.get(word) != now.get(word):
-                    change = f"{word} will change from {_format_value(was[word])} to {_format_value(now[word])}"
-                    subjects.setdefault(change, {})[name] = None
-    return [f"the default of {change} for {list_names(list(names))}" for change, names in subjects.items()]
+                if word not in written.get(name, ()) and old.get(word) != new.get(word):
+                    change = f"{word} will change from {_format_value(old[word])} to {_format_value(new[word])}"
+                    names_by_change.setdefault(change, {})[name] = None
+    return [f"the default of {change} for {list_names(list(names))}" for change, names in names_by_change.items()]
 
 
 def _format_value(value: object) -> str:
@@ -196,9 +211,10 @@ def review_change(cluster: Cluster) -> list[str]:
 
 
 def _has_cut(cut: Cut, after: Reports) -> bool:
-    """Return whether a service or server that had connections has left the tables."""
+    """Return whether a service or server that had connections has left the tables of all directors."""
     pools = [report["table"][cut.service] for report in after.values() if cut.service in report.get("table", {})]
-    return bool(cut.connections) and not any(not cut.endpoint or cut.endpoint in pool for pool in pools)
+    remains = any(cut.endpoint in pool for pool in pools) if cut.endpoint else bool(pools)
+    return cut.connections > 0 and not remains
 
 
 def _describe_cut(cut: Cut) -> str:
@@ -209,20 +225,22 @@ def _describe_cut(cut: Cut) -> str:
 def review(forecast: Forecast, before: Reports | None, after: Reports, of_services: Sequence[str] = ()) -> list[str]:
     """Say what the reports after a play show of the VIPs, and mark what the forecast did not have.
 
-    before: the reports whose counters those are compared with. None: only the masters are compared.
-    of_services: further sentences.
+    before: the reports from before the play, for their counters. None: only the masters are compared.
+    of_services: sentences about services, which are appended.
     """
     if not after or not (forecast.stations or of_services):
         return []
-    vips: dict[str, list[str]] = {}
+    if before is None:
+        before = after
+    vips_by_text: dict[str, list[str]] = {}
     for vip, stations in forecast.stations.items():
         notices = [notice for notice in forecast.notices if vip in notice.vips]
-        for text in _review_vip(vip, stations, after if before is None else before, after, notices):
-            vips.setdefault(text, []).append(vip)
-    lines = [
-        text.replace("{}", f"{'VIP' if len(names) == 1 else 'each of the VIPs'} {list_names(names)}", 1)
-        for text, names in vips.items()
-    ]
+        for text in _review_vip(vip, stations, before, after, notices):
+            vips_by_text.setdefault(text, []).append(vip)
+    lines = []
+    for text, vips in vips_by_text.items():
+        subject = f"{'VIP' if len(vips) == 1 else 'each of the VIPs'} {list_names(vips)}"
+        lines.append(text.replace("{}", subject, 1))
     if not lines and not of_services:
         return ["As forecast, no VIP has moved."]
     return ["What has happened:", *(f"  {line}" for line in (*lines, *of_services))]
@@ -231,11 +249,14 @@ def review(forecast: Forecast, before: Reports | None, after: Reports, of_servic
 def _review_vip(
     vip: str, stations: Sequence[str], before: Reports, after: Reports, notices: Sequence[Notice]
 ) -> Iterator[str]:
-    """Yield sentences in which `{}` stands for the VIP. notices: the forecast for it."""
-    first, last = stations[0], stations[-1]
-    holder = next((host for host, report in after.items() if vip in report["holds"]), "")
-    if not holder and last not in after:
-        if not last:
+    """Yield sentences on where a VIP has been, and on its resets. `{}` stands for the VIP in them.
+
+    stations, notices: the forecast for this VIP.
+    """
+    old_master, expected_master = stations[0], stations[-1]
+    master = next((host for host, report in after.items() if vip in report["holds"]), "")
+    if not master and expected_master not in after:
+        if not expected_master:
             yield "{} has gone, as forecast"
         return  # the director that should have it was not examined
 
@@ -243,27 +264,37 @@ def _review_vip(
         return report.get("takeovers", {}).get(vip, 0) if report else 0
 
     takers = [host for host in after if count_takeovers(after[host]) > count_takeovers(before.get(host))]
-    visited = [host for host in takers if host not in (first, holder)]
-    is_retaken = holder == first and first in takers and count_takeovers(before.get(first)) > 0
-    is_as_forecast = holder == last and set(visited) <= set(stations) and (bool(notices) or not is_retaken)
-    if not holder:
+    interim_masters = [host for host in takers if host not in (old_master, master)]
+    is_retaken = master == old_master and old_master in takers and count_takeovers(before.get(old_master)) > 0
+    took_expected_way = master == expected_master and set(interim_masters) <= set(stations)
+    has_paused_unannounced = is_retaken and not notices
+    if not master:
         text = "no examined director has {}"
-    elif visited or holder != first:
-        text = f"{{}} has moved from {first} {', then '.join(f'to {host}' for host in (*visited, holder))}"
+    elif interim_masters or master != old_master:
+        text = f"{{}} has moved from {old_master} {', then '.join(f'to {host}' for host in (*interim_masters, master))}"
     elif is_retaken:
-        text = f"{first} has given up {{}} and taken it again"
+        text = f"{old_master} has given up {{}} and taken it again"
     else:
-        text = f"{{}} is on {first}"
-    if not is_as_forecast:
+        text = f"{{}} is on {old_master}"
+    if not took_expected_way or has_paused_unannounced:
         yield f"{DIFFERENCE}: {text}; the forecast had {', then '.join(filter(None, stations))}"
     elif len(stations) > 1:
         yield f"{text}, as forecast"
+    yield from _review_resets(vip, stations[:-1], before, after, may_break=any(notice.breaks for notice in notices))
+
+
+def _review_resets(
+    vip: str, former_masters: Collection[str], before: Reports, after: Reports, *, may_break: bool
+) -> Iterator[str]:
+    """Yield a sentence for each host that has reset connections of a VIP during the play.
+
+    The forecast has allowed that if it `may_break` them, and on `former_masters` at the end of finish_timeout.
+    """
     for host, report in after.items():
         reset = report.get("resets", {}).get(vip)
         earlier = before[host].get("resets", {}).get(vip) if host in before else None
         if reset and reset != earlier:
-            breaks = any(notice.breaks for notice in notices)
-            is_foreseen = breaks or (host in stations[:-1] and "finish_timeout" in reset["reason"])
+            is_foreseen = may_break or (host in former_masters and "finish_timeout" in reset["reason"])
             mark = "" if is_foreseen else f"{DIFFERENCE}: "
             count = format_count(reset["connections"], "connection")
             yield f"{mark}{host} has reset {count} of {{}}, because {reset['reason']}"

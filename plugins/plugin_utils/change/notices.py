@@ -4,23 +4,31 @@
 
 The rules restate what the agent does: finishing/departure.py and vrrp_process/resets.py for a floating IP,
 peers/takeover.py for the connections to real servers, and checker_process/removed_servers.py for a removed server.
+
+A fate is a Notice whose text is only the end of a sentence about connections, such as "will be reset".
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.health.records import MASQUERADE, Finding, format_endpoint
 from ansible_collections.lvs.cluster.plugins.module_utils.health.server_checks import find_weight
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import list_names
 from ansible_collections.lvs.cluster.plugins.module_utils.text import format_count, printable
-from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import IN_PLACE, Cause, Move, Node, Route
+from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import (
+    IN_PLACE,
+    Cause,
+    Move,
+    Node,
+    Route,
+    list_vips,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
         ExpectedServer,
-        Requirements,
         Service,
     )
     from ansible_collections.lvs.cluster.plugins.plugin_utils.change.vip_routes import Nodes, Steps
@@ -53,20 +61,25 @@ _RESET, _CUT = Notice("will be reset", breaks=True), Notice("will be cut", break
 
 def list_notices(nodes: Nodes, steps: Steps, routes: Sequence[Route]) -> list[Notice]:
     """Return the sentences about the VIPs, and then those about the services."""
-    by_way: dict[object, list[Route]] = {}
+    notices = [notice for alike in _group_alike(nodes, routes) if (notice := _describe_routes(nodes, alike))]
+    notices += _describe_shared(nodes, steps)
+    final_nodes = {**nodes, **dict(steps)}
+    final_masters = {route.vip: route.master for route in routes}
+    any_running = next((node for node in final_nodes.values() if node.file), Node(None))
+    for host, service in _list_served(nodes):
+        next_master = final_nodes[final_masters.get(service["address"]) or host]
+        notices += _describe_service(service, nodes[host], next_master if next_master.file else any_running)
+    return notices
+
+
+def _group_alike(nodes: Nodes, routes: Sequence[Route]) -> list[list[Route]]:
+    """Group the VIPs that move between the same hosts with the same effects, so that one sentence describes them."""
+    groups: dict[object, list[Route]] = {}
     for route in routes:
         if route.moves:
             fates = [_judge_local(move, route.vip) for move in route.moves]
-            by_way.setdefault((*route.stations, *fates, _is_floating(nodes, route)), []).append(route)
-    notices = [notice for alike in by_way.values() if (notice := _describe_route(nodes, alike))]
-    notices += _describe_shared(nodes, steps)
-    final = {**nodes, **dict(steps)}
-    masters = {route.vip: route.master for route in routes}
-    remaining = next((node for node in final.values() if node.file), Node(None))
-    for host, service in _list_served(nodes):
-        after = final.get(masters.get(service["address"]) or host, remaining)
-        notices += _describe_service(service, nodes[host], after if after.file else remaining)
-    return notices
+            groups.setdefault((*route.stations, *fates, _is_floating(nodes, route)), []).append(route)
+    return list(groups.values())
 
 
 def name_connections(count: int | None, whose: str = "its") -> str:
@@ -77,75 +90,92 @@ def name_connections(count: int | None, whose: str = "its") -> str:
 
 
 def _count_local(node: Node, vips: Collection[str]) -> int | None:
-    """Count the connections of the host's own programs. With a firewall mark, they may be those of a real server."""
-    marked = {service["address"] for service in _list_services(node, vips) if not service["port"]}
-    return sum(node.report.get("sockets", {}).get(vip, 0) for vip in set(vips) - marked) if node.report else None
+    """Count the connections to the host's own programs on these VIPs. None if the host was not examined.
+
+    A VIP with a firewall mark is left out, because its sockets may be those of a real server on the same host.
+    """
+    if not node.report:
+        return None
+    marked_vips = {service["address"] for service in _list_services(node, vips) if not service["port"]}
+    return sum(node.report.get("sockets", {}).get(vip, 0) for vip in set(vips) - marked_vips)
 
 
 def _list_services(node: Node, vips: Collection[str]) -> list[Service]:
     """Return the services on these VIPs. The operator's own rules may send any address to a firewall mark."""
-    return [one for one in (node.file["services"] if node.file else ()) if one["address"] in (*vips, "")]
+    return [service for service in node.services if service["address"] in (*vips, "")]
 
 
 def _is_floating(nodes: Nodes, route: Route) -> bool:
-    """Return whether the master's own programs serve clients on a VIP. Nobody connects to the gateway of NAT."""
-    node = nodes[route.stations[0]]
-    router = node.find_router(route.vip)
-    if _count_local(node, [route.vip]) or not node.file or not router:
+    """Return whether a VIP is a floating IP, on which the master's own programs serve clients."""
+    master = nodes[route.stations[0]]
+    router = master.find_router(route.vip)
+    if _count_local(master, [route.vip]) or not master.file or not router:
         return True
-    cares_for_clients = any(router["keywords"][word] for word in ("finish_timeout", "reset_connections", "run"))
-    is_gateway = bool(node.file["services"]) or node.file["conntrack_sync"]
-    return not _list_services(node, [route.vip]) and (cares_for_clients or not is_gateway)
+    if _list_services(master, [route.vip]):
+        return False
+    has_floating_keyword = any(router["keywords"][word] for word in ("finish_timeout", "reset_connections", "run"))
+    may_be_gateway = bool(master.services) or master.file["conntrack_sync"]  # nobody connects to a gateway
+    return has_floating_keyword or not may_be_gateway
 
 
-def _describe_route(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
+def _describe_routes(nodes: Nodes, alike: Sequence[Route]) -> Notice | None:
     """Describe VIPs that take the same way. None if they only start anew, while the guard keeps them on lo."""
-    route, vips = alike[0], [one.vip for one in alike]
-    first = nodes[route.stations[0]]
+    route, vips = alike[0], [route.vip for route in alike]
+    old_master = nodes[route.stations[0]]
     whose = "its" if len(vips) == 1 else "their"
-    parts = []
+    fates: list[tuple[str, Notice]] = []
     if _is_floating(nodes, route):
-        fate = _choose_worst([_judge_local(move, route.vip) for move in route.moves])
-        parts.append(fate._replace(text=f"{name_connections(_count_local(first, vips), whose)} {fate.text}"))
-    if first.file and first.file["conntrack_sync"] and route.master:
-        fate = _choose_worst([_judge_forwarded(move) for move in route.moves])
-        parts.append(fate._replace(text=f"the forwarded connections {fate.text}"))
-    counts: dict[Notice, int] = {}
-    for service in _list_services(first, vips) if route.master else ():
-        if service["protocol"] != "UDP":
-            fate = _choose_worst([_judge_balanced(move, service) for move in route.moves])
-            counts[fate] = counts.get(fate, 0) + _count_connections(first, service)
-    for fate, count in counts.items():
-        connections = name_connections(count if first.report else None, whose)
-        parts.append(fate._replace(text=f"through the director, {connections} {fate.text}"))
-    breaks = any(part.breaks for part in parts)
+        fate = _choose_worst(_judge_local(move, route.vip) for move in route.moves)
+        fates.append((name_connections(_count_local(old_master, vips), whose), fate))
+    if route.master:
+        if old_master.file and old_master.file["conntrack_sync"]:
+            fates.append(("the forwarded connections", _choose_worst(map(_judge_forwarded, route.moves))))
+        for fate, count in _count_balanced(old_master, vips, route.moves).items():
+            connections = name_connections(count if old_master.report else None, whose)
+            fates.append((f"through the director, {connections}", fate))
+    breaks = any(fate.breaks for _connections, fate in fates)
     if not breaks and all(move.cause is Cause.RESTART for move in route.moves):
         return None
     head = f"{'VIP' if len(vips) == 1 else 'VIPs'} {list_names(vips)} will {_describe_way(route)}"
-    return Notice("; ".join([head, *(part.text for part in parts)]), breaks, vips)
+    return Notice("; ".join([head, *(f"{connections} {fate.text}" for connections, fate in fates)]), breaks, vips)
+
+
+def _count_balanced(master: Node, vips: Collection[str], moves: Sequence[Move]) -> dict[Notice, int]:
+    """Count by their fate the connections of the virtual services on these VIPs."""
+    counts: dict[Notice, int] = {}
+    for service in _list_services(master, vips):
+        if service["protocol"] != "UDP":
+            fate = _choose_worst(_judge_balanced(move, service) for move in moves)
+            counts[fate] = counts.get(fate, 0) + _count_connections(master, service)
+    return counts
 
 
 def _describe_way(route: Route) -> str:
-    first, *others = route.stations
+    """Return the words after "the VIP will", such as "move from d1 to d2, then back to d1"."""
+    first, *later_masters = route.stations
     if not route.master:
         return "go"
-    if not others:
-        is_engine = any(move.cause is Cause.ENGINE for move in route.moves)
-        return f"pause while {first} {'changes its engine' if is_engine else 'starts the virtual router anew'}"
-    way = ", then ".join(f"back to {host}" if host == first else f"to {host}" for host in others)
+    if not later_masters:
+        changes_engine = any(move.cause is Cause.ENGINE for move in route.moves)
+        return f"pause while {first} {'changes its engine' if changes_engine else 'starts the virtual router anew'}"
+    hops = [f"back to {host}" if host == first else f"to {host}" for host in later_masters]
+    text = f"move from {first} {', then '.join(hops)}"
     routers = [move.taker.find_router(route.vip) for move in route.moves if move.taker]
     delay = routers[-1]["keywords"]["preempt_delay"] if routers[-1] else 0
-    is_preempted = route.moves[-1].cause is Cause.ELECTION and delay
-    has_units = any(router["keywords"]["run"] for router in routers if router)
-    when = f" after a preempt_delay of {delay:g} s" if is_preempted else ""
-    return f"move from {first} {way}{when}{', and pause until the units have started there' if has_units else ''}"
+    if delay and route.moves[-1].cause is Cause.ELECTION:
+        text += f" after a preempt_delay of {delay:g} s"
+    if any(router["keywords"]["run"] for router in routers if router):
+        text += ", and pause until the units have started there"
+    return text
 
 
-def _choose_worst(fates: Sequence[Notice]) -> Notice:
+def _choose_worst(fates: Iterable[Notice]) -> Notice:
+    """Return a fate that breaks connections if there is one, and "will go on" only if all say so."""
     return max(fates, key=lambda fate: (fate.breaks, fate != _GO_ON))
 
 
 def _are_linked(move: Move) -> bool:
+    """Return whether both directors of a move run the agent with a peer link."""
     sides = (move.giver, move.taker)
     return all(node and node.engine == "agent" and node.file and node.file["is_linked"] for node in sides)
 
@@ -196,21 +226,24 @@ def _judge_balanced(move: Move, service: Service) -> Notice:
 
 
 def _describe_shared(nodes: Nodes, steps: Steps) -> Iterator[Notice]:
-    """Describe the directors that leave an address which all of them serve, or that get other such addresses."""
+    """Describe the steps of directors that serve a VIP together with others, by active_active or behind routers."""
     for host, after in steps:
         before = nodes[host]
-        if not before.file or not (_list_shared(before.file) or before.file["routed"]):
+        shared_vips = _list_shared(before)
+        is_behind_routers = before.file is not None and before.file["routed"]
+        if not shared_vips and not is_behind_routers:
             continue
         if after.file is None or after.is_standby or after.engine != before.engine:
             yield Notice(f"the clients of {host} will move to the other directors")
-        elif _list_shared(before.file) != _list_shared(after.file):
+        elif shared_vips != _list_shared(after):
             yield Notice(f"{host} will share other VIPs, which moves clients and can lose requests", breaks=True)
-        elif after.is_restarted and _list_shared(before.file):
+        elif shared_vips and after.is_restarted:
             yield Notice(f"{host} will restart its agent, which moves clients and can lose requests", breaks=True)
 
 
-def _list_shared(file: Requirements) -> list[list[str]]:
-    return [[item["address"] for item in router["addresses"]] for router in file["routers"] if router["shared"]]
+def _list_shared(node: Node) -> list[list[str]]:
+    """Return the VIPs of each virtual router with active_active."""
+    return [list_vips(router) for router in node.routers if router["shared"]]
 
 
 def _count_connections(node: Node, service: Service) -> int:
@@ -219,64 +252,76 @@ def _count_connections(node: Node, service: Service) -> int:
 
 def _list_served(nodes: Nodes) -> list[tuple[str, Service]]:
     """Return each service that gets clients, with the examined director that has most of them."""
-    served: dict[str, list[tuple[str, Service]]] = {}
+    busiest: dict[str, tuple[str, Service]] = {}
+    most_connections: dict[str, int] = {}
     for host, node in nodes.items():
-        if not node.file or not node.report:
-            continue
-        for service in node.file["services"]:
-            has_router = node.find_router(service["address"]) is not None
-            is_active = bool(node.holds) or not node.file["routers"]
-            if service["address"] in node.holds or (is_active and not has_router):
-                served.setdefault(service["name"], []).append((host, service))
-    return [max(each, key=lambda one: _count_connections(nodes[one[0]], one[1])) for each in served.values()]
+        for service in node.services:
+            name, count = service["name"], _count_connections(node, service)
+            if node.report and _gets_clients(node, service) and count > most_connections.get(name, -1):
+                busiest[name], most_connections[name] = (host, service), count
+    return list(busiest.values())
+
+
+def _gets_clients(node: Node, service: Service) -> bool:
+    """Return whether a director gets a service's clients. If that has no VIP, any director but a backup may."""
+    if service["address"] in node.holds:
+        return True
+    is_backup = bool(node.routers) and not node.holds
+    return not is_backup and node.find_router(service["address"]) is None
 
 
 def _index_servers(service: Service) -> dict[str, ExpectedServer]:
     return {format_endpoint(server["address"], server["port"]): server for server in service["servers"]}
 
 
+def _list_ports(service: Service) -> set[int]:
+    return {port for first, last in service["ports"] for port in range(first, last + 1)}
+
+
 def _describe_service(old: Service, before: Node, after: Node) -> Iterator[Notice]:
-    """before, after: the directors that get its clients."""
+    """Describe what the play changes in a service. before, after: the directors that get its clients."""
     name, count = old["name"], _count_connections(before, old)
-    table = before.report["table"] if before.report else {}
-    if not count and not any(table.get(name, {}).values()):
+    weights = before.report["table"].get(name, {}) if before.report else {}
+    if not count and not any(weights.values()):
         return  # it serves nobody
-    new = next((one for one in (after.file["services"] if after.file else ()) if one["name"] == name), None)
+    new = next((service for service in after.services if service["name"] == name), None)
     if new is None:
         yield Notice(f"{name} will go; {name_connections(count)} {_CUT.text}", breaks=True, cut=Cut(name, "", count))
         return
-    ports = {port for first, last in old["ports"] for port in range(first, last + 1)}
-    if ports.difference(*(range(first, last + 1) for first, last in new["ports"])):
+    if _list_ports(old) - _list_ports(new):
         yield Notice(f"{name} will lose ports, whose connections {_CUT.text}", breaks=True)
     if old["snat"] != new["snat"]:
         yield Notice(f"{name} will change its snat; {name_connections(count)} may break", breaks=True)
     yield from _describe_servers(old, new, before, after)
-    was, now = old["keywords"], new["keywords"]
-    is_hashed_anew = was["address_hash"] and was["address_hash"] != now["address_hash"] and not new["is_persistent"]
-    if is_hashed_anew or (old["is_persistent"] and not new["is_persistent"]):
+    old_hash = old["keywords"]["address_hash"]
+    changes_hash = bool(old_hash) and old_hash != new["keywords"]["address_hash"]
+    if (changes_hash or old["is_persistent"]) and not new["is_persistent"]:
         yield Notice(f"sticky clients of {name} may get another server with their next connection")
 
 
 def _describe_servers(old: Service, new: Service, before: Node, after: Node) -> Iterator[Notice]:
+    """Describe the servers in use that leave a service or change their forwarding method, and a pause if none stays."""
     if not before.report or "dns_pool" in new:
         return
-    name, later = old["name"], _index_servers(new)
-    seconds = new["keywords"]["drain_timeout"] if after.engine == "agent" else 0
+    name, new_servers = old["name"], _index_servers(new)
+    drain_timeout = new["keywords"]["drain_timeout"] if after.engine == "agent" else 0
     keeps_server = False
     for endpoint, server in _index_servers(old).items():
         count = find_weight(before.report.get("server_connections", {}), old, server)
         is_used = find_weight(before.report["table"], old, server) > 0
-        keeps_server |= is_used and endpoint in later
+        keeps_server |= is_used and endpoint in new_servers
         if not count and not is_used:
             continue
         title = f"{printable(server['label'])} ({endpoint})" if server["label"] else endpoint
-        if endpoint not in later:
-            at_once = _CUT._replace(cut=Cut(name, endpoint, count))
-            fate = Notice(f"may finish, and the rest is cut after {seconds:g} s") if seconds else at_once
+        if endpoint not in new_servers:
+            if drain_timeout:
+                fate = Notice(f"may finish, and the rest is cut after {drain_timeout:g} s")
+            else:
+                fate = _CUT._replace(cut=Cut(name, endpoint, count))
             sessions = "; its sticky clients will lose their sessions" if old["is_persistent"] else ""
             yield fate._replace(text=f"{title} will leave {name}; {name_connections(count)} {fate.text}{sessions}")
-        elif server["method"] != later[endpoint]["method"]:
-            change = f"will change from {server['method']} to {later[endpoint]['method']} in {name}"
+        elif server["method"] != new_servers[endpoint]["method"]:
+            change = f"will change from {server['method']} to {new_servers[endpoint]['method']} in {name}"
             yield Notice(f"{title} {change}; {name_connections(count)} may break", breaks=True)
-    if not keeps_server and not any(server["starts_up"] for server in later.values()):
+    if not keeps_server and not any(server["starts_up"] for server in new_servers.values()):
         yield Notice(f"{name} will pause until a new server has passed its checks")

@@ -48,6 +48,7 @@ def format_request(token: str, holder: str, *, is_urgent: bool = False) -> str:
 
     is_urgent: take it also from a play that only waits.
     """
+    # Emptying $token makes the lock look free. The waiting play finds its token in play.lost.
     displace = f'[ "$token" != {token} ] && grep -qsx "$token" play.waits && cat play.waits >>play.lost && token='
     return _format_command(f"""\
 IFS=. read -r now rest </proc/uptime

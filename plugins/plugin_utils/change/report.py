@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.change import acceptance
@@ -49,13 +50,17 @@ def format_order(change: Change) -> str:
     return "\n".join(lines) or "no director needs a change"
 
 
+def _label_first(change: Change, name: str, lines: Sequence[str]) -> list[str]:
+    """Return the lines about a cluster, with its label before the first."""
+    return [_label(change, name) + lines[0], *lines[1:]] if lines else []
+
+
 def list_forecast(change: Change) -> list[str]:
     """Return what clients will notice, for each cluster whose directors get a turn."""
     lines = []
     for name, cluster in admission.decide(change, is_prepared=False).admitted.items():
         if change.changes_directors and progress.plan_turns(cluster):
-            heading, *others = forecast.predict_change(cluster).format()
-            lines += [_label(change, name) + heading, *others]
+            lines += _label_first(change, name, forecast.predict_change(cluster).format())
             if admission.describe_breakage(change, cluster) and change.is_check_mode:
                 lines.append(f"  {forecast.STRICT} will stop the play, unless it has -e {forecast.ACCEPT}=true")
     return lines
@@ -67,9 +72,9 @@ def list_review(change: Change) -> list[str]:
         return list_forecast(change)
     lines = []
     for name, cluster in admission.decide(change).admitted.items():
-        if progress.list_changed(cluster) or any(one.leaves and one.has_finished for one in cluster.directors.values()):
-            review = forecast.review_change(cluster)
-            lines += [_label(change, name) + heading for heading in review[:1]] + review[1:]
+        has_lost_director = any(director.leaves and director.has_finished for director in cluster.directors.values())
+        if progress.list_changed(cluster) or has_lost_director:
+            lines += _label_first(change, name, forecast.review_change(cluster))
     return lines
 
 
@@ -129,12 +134,13 @@ def list_behaviour(change: Change) -> list[str]:
     failed = list_failed_clusters(change)
     lines = []
     for name, cluster in change.clusters.items():
-        if cluster.behaviour and name not in failed and _is_first_play(cluster):
-            lines += [_label(change, name) + cluster.behaviour[0], *cluster.behaviour[1:]]
+        if name not in failed and _is_first_play(cluster):
+            lines += _label_first(change, name, cluster.behaviour)
     return lines
 
 
 def _is_first_play(cluster: Cluster) -> bool:
+    """Return whether a cluster had no revision before this play, and a director has got one."""
     directors = cluster.directors.values()
     entries = [entry for director in directors if director.initial for entry in director.initial.history]
     has_revisions = any(entry.runs for entry in entries)

@@ -70,16 +70,19 @@ def summarize(change: Change) -> list[str]:
 
 def describe_drift(change: Change) -> str:
     """Return why --check fails with lvs_strict, or ''. A rollback does not compare with the configuration."""
-    strict = [cluster for cluster in change.clusters.values() if cluster.is_strict and not cluster.is_excluded]
+    strict_clusters = [cluster for cluster in change.clusters.values() if cluster.is_strict and not cluster.is_excluded]
     if not change.is_check_mode or change.kind is Kind.ROLLBACK:
         return ""
     hosts = []
-    for cluster in strict:
-        hosts += [host for host, one in cluster.directors.items() if one.has_finished and _would_change(one)]
+    for cluster in strict_clusters:
+        hosts += [
+            host for host, director in cluster.directors.items() if director.has_finished and _would_change(director)
+        ]
     for host, server in change.servers.items():
-        is_member = any(cluster.settings.get(host) for cluster in strict)
-        is_idle = not any(cluster.settings.get(host) for cluster in change.clusters.values())
-        if (is_member or (strict and is_idle)) and any(outcome.is_changed for outcome in server.outcomes.values()):
+        is_in_strict_cluster = any(cluster.settings.get(host) for cluster in strict_clusters)
+        is_in_no_cluster = not any(cluster.settings.get(host) for cluster in change.clusters.values())
+        must_match = is_in_strict_cluster or (bool(strict_clusters) and is_in_no_cluster)
+        if must_match and any(outcome.is_changed for outcome in server.outcomes.values()):
             hosts.append(host)
     if not hosts:
         return ""

@@ -89,20 +89,21 @@ def plan_turns(
     failing: those whose clients are not served. They come first, unless the change is joint.
     switching: those that get another engine. reloading: those whose engine goes on running.
     """
-    known = {host: standing for host, standing in standings.items() if standing}
-    holders = [host for host, standing in known.items() if standing.holds] or masters
+    reached = {host: standing for host, standing in standings.items() if standing}
+    holders = [host for host, standing in reached.items() if standing.holds] or masters
     order = sorted(targets, key=lambda host: host in holders)
-    joint = _find_joint_change(known, targets, switching, reloading)
+    joint = _find_joint_change(reached, targets, switching, reloading)
     if not joint.hosts:
         order.sort(key=lambda host: host not in failing)
         return tuple(Turn(host) for host in order)
 
-    holder = _choose_holder(known, joint)
+    holder = _choose_holder(reached, joint)
     catches_up = bool(holder) and holder not in joint.hosts  # the holder has the new adverts already
     if not force and not catches_up:
         _check_reached(standings, sorted(joint.keywords))
-    if not joint.deafens and (rolling := _order_by_membership(known, targets, order, joint)):
-        return tuple(Turn(host) for host in rolling)
+    order_without_holds = [] if joint.deafens else _order_by_membership(reached, targets, order, joint)
+    if order_without_holds:
+        return tuple(Turn(host) for host in order_without_holds)
     if catches_up or not holder:  # without a holder nobody serves, so nobody has to be held
         return tuple(Turn(host) for host in order)
 
@@ -119,7 +120,7 @@ def plan_turns(
 
 
 def _find_joint_change(
-    known: Mapping[str, DirectorStanding],
+    reached: Mapping[str, DirectorStanding],
     targets: Mapping[str, Sequence[Router]],
     switching: Collection[str],
     reloading: Collection[str],
@@ -127,16 +128,16 @@ def _find_joint_change(
     """Compare the adverts that each running director sends with those that it will send."""
     joint = _JointChange()
     for host, routers in targets.items():
-        if not known[host].engine:
+        if not reached[host].engine:
             continue
-        changes = compare_routers(known[host].routers, routers, changes_engine=host in switching)
+        changes = compare_routers(reached[host].routers, routers, changes_engine=host in switching)
         for router in routers:
             if router.name in changes:
                 joint.hosts.add(host)
                 joint.routers.append(router)
                 joint.keywords.update(changes[router.name])
-                is_agent = known[host].engine == "agent" and host not in switching
-                for old in filter(router.matches, known[host].routers):
+                is_agent = reached[host].engine == "agent" and host not in switching
+                for old in filter(router.matches, reached[host].routers):
                     harmless = _list_harmless(old, router, is_agent=is_agent, reloads=host in reloading)
                     joint.deafens |= not harmless.issuperset(changes[router.name])
     return joint
@@ -145,11 +146,13 @@ def _find_joint_change(
 def _list_harmless(old: Router, new: Router, *, is_agent: bool, reloads: bool) -> set[str]:
     """Return the joint keywords that may differ for a while between the directors of this router.
 
-    Both lists of peers name the directors that stay. In version 3 a backup adopts its master's interval, and keeps it
-    at a reload. One that starts has only its own, which must not be the shorter one.
+    unicast_peer may, because the old and the new list both name the directors that stay. advert_int may in VRRPv3,
+    where a backup adopts its master's interval and keeps it at a reload. A backup that restarts knows only its own
+    interval, so the new interval must be the longer one then.
     """
     words = set()
-    if _MULTICAST not in (old.values.get("unicast_peer"), new.values.get("unicast_peer")):
+    stays_unicast = _MULTICAST not in (old.values.get("unicast_peer"), new.values.get("unicast_peer"))
+    if stays_unicast:
         words.add("unicast_peer")
     is_slower = (old.values.get("advert_int"), new.values.get("advert_int")) == _SLOWER_ADVERTS
     if is_agent and new.values.get("version") == _VERSION_3 and (reloads or is_slower):
@@ -158,7 +161,7 @@ def _list_harmless(old: Router, new: Router, *, is_agent: bool, reloads: bool) -
 
 
 def _order_by_membership(
-    known: Mapping[str, DirectorStanding],
+    reached: Mapping[str, DirectorStanding],
     targets: Mapping[str, Sequence[Router]],
     order: Sequence[str],
     joint: _JointChange,
@@ -169,30 +172,32 @@ def _order_by_membership(
     """
 
     def find_growth(host: str, router: Router) -> int:
-        running = known[host].routers if known[host].engine else ()
-        return any(map(router.matches, targets[host])) - any(map(router.matches, running))
+        """Return 1 if the host joins the router, -1 if it leaves it, and otherwise 0."""
+        running = reached[host].routers if reached[host].engine else ()
+        is_member, will_be_member = any(map(router.matches, running)), any(map(router.matches, targets[host]))
+        return int(will_be_member) - int(is_member)
 
     hosts = sorted(order, key=lambda host: sum(find_growth(host, router) for router in joint.routers))
     for router in joint.routers:
-        members = [host for host in hosts if any(map(router.matches, (*known[host].routers, *targets[host])))]
+        members = [host for host in hosts if any(map(router.matches, (*reached[host].routers, *targets[host])))]
         growth = [find_growth(host, router) for host in members]
         if growth != sorted(growth):
             return []
     return hosts
 
 
-def _choose_holder(known: Mapping[str, DirectorStanding], joint: _JointChange) -> str:
+def _choose_holder(reached: Mapping[str, DirectorStanding], joint: _JointChange) -> str:
     """Return the director with the most addresses of the changing routers, old or new. '' if none has any."""
     addresses: set[str] = set()
     for router in joint.routers:
         addresses.update(router.addresses)
-    for standing in known.values():
+    for standing in reached.values():
         for router in standing.routers:
             if joint.concerns(router):
                 addresses.update(router.addresses)
-    counts = {host: len(addresses.intersection(standing.holds)) for host, standing in known.items()}
+    counts = {host: len(addresses.intersection(standing.holds)) for host, standing in reached.items()}
     # Of two holders, the one that needs no joint change is the one that the others catch up with.
-    holder = max(known, key=lambda host: (counts[host], host not in joint.hosts))
+    holder = max(reached, key=lambda host: (counts[host], host not in joint.hosts))
     return holder if counts[holder] else ""
 
 
@@ -207,10 +212,10 @@ def _check_reached(standings: Standings, words: Sequence[str]) -> None:
         )
 
 
-def _check_holder(holder: str, own: Sequence[Router], held: Sequence[Router]) -> None:
+def _check_holder(holder: str, holder_routers: Sequence[Router], held: Sequence[Router]) -> None:
     """Raise RefusalError if a virtual router is held on the other directors, and the holder does not have it."""
     for router in held:
-        if not any(router.matches(one) for one in own):
+        if not any(map(router.matches, holder_routers)):
             raise RefusalError(
                 f"nobody would serve {router.name} while {holder} gets new adverts, because {holder} does not have"
                 f" that instance. Change one instance in each play, or accept the interruption with {FORCE}=true"
@@ -265,11 +270,11 @@ def choose_rollback(standings: Standings, named: str = "", *, with_edits: bool =
     with_edits: it may be an edit that has never run.
     """
     histories: dict[str, dict[str, Entry]] = {}
-    present = set()
+    on_disk = set()
     for host, standing in standings.items():
         if standing and standing.history:
             histories[host] = {entry.id: entry for entry in standing.history if entry.runs}
-            present.add(standing.on_disk)
+            on_disk.add(standing.on_disk)
     common = _list_common_ids(list(histories.values()))
     kept = "; ".join(f"{host} has {_describe_ids(history)}" for host, history in histories.items()) or "none has any"
     if named:
@@ -284,11 +289,11 @@ def choose_rollback(standings: Standings, named: str = "", *, with_edits: bool =
     def find_creation_time(name: str) -> float:
         return max(history[name].created for history in histories.values())
 
-    do_directors_agree = all(is_same_revision(one, other) for one in present for other in present)
+    do_directors_agree = all(is_same_revision(left, right) for left in on_disk for right in on_disk)
     if do_directors_agree:
-        for own in present:
-            common = [name for name in common if not is_same_revision(name, own)]
-    elif still_in_use := sorted(present.intersection(common)):
+        for revision in on_disk:
+            common = [name for name in common if not is_same_revision(name, revision)]
+    elif still_in_use := sorted(on_disk.intersection(common)):
         common = sorted(still_in_use, key=find_creation_time)
     if not common:
         raise RefusalError(
@@ -309,12 +314,15 @@ def _check_not_repeated(
     rejected = [entry.id for history in histories for entry in history.values() if entry.is_rejected]
     suspects = [choices[0]]
     if do_directors_agree:
-        suspects += [name for history in histories for name in list(history)[1:2]]
+        previous_ids = [list(history)[1] for history in histories if len(history) > 1]
+        suspects += previous_ids
     taken_away = next((name for name in suspects if name in rejected), None)
     if taken_away is None:
         return
-    remedies = [f"-e {REVISION}={name} goes further back" for name in choices if name not in rejected][:1]
-    remedies += [f"-e {REVISION}={name} undoes that rollback" for name in choices if name == taken_away]
+    older = [name for name in choices if name not in rejected]
+    remedies = [f"-e {REVISION}={older[0]} goes further back"] if older else []
+    if taken_away in choices:
+        remedies.append(f"-e {REVISION}={taken_away} undoes that rollback")
     raise RepeatedRollbackError(
         f"a rollback has taken revision {taken_away} away already, so another one must name its revision\n"
         f"  help: {'; '.join(remedies) or 'restore the configuration that you want, and run lvs.cluster.site'}"

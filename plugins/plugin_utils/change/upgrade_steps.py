@@ -24,7 +24,7 @@ _SOONER_RESET = (
 
 
 def has_unchecked_site(document: model.Document) -> bool:
-    """Return whether a check of health watches a web site whose pages it leaves to the request for /."""
+    """Return whether a floating IP tracks the health of a web site without a `probe`. Release 1.5 also asked for /."""
     for block in track_check.list_tracked_checks(document):
         client_port = describe_client_port(block)
         is_web_site = client_port is not None and client_port["check"].get("protocol") == "http"
@@ -36,7 +36,9 @@ def has_unchecked_site(document: model.Document) -> bool:
 def resets_sooner(document: model.Document) -> bool:
     """Return whether a service with a health page has the default of bad_response_timeout."""
     services = [
-        one for one in document.virtual_servers if one.bad_response_timeout is None and effective.redispatch(one)
+        service
+        for service in document.virtual_servers
+        if service.bad_response_timeout is None and effective.redispatch(service)
     ]
     servers = [server for service in services for server in service.server_blocks]
     return any(isinstance(check, HttpGet) for server in servers for check in server.checks)
@@ -53,5 +55,6 @@ def list_steps(cluster: Cluster) -> list[str]:
 
 
 def _leaves_last_release(director: Director) -> bool:
+    """Return whether the play replaces an agent of release 1.5 by this one."""
     is_last_release = director.inspected is not None and director.inspected.agent_version.startswith("1.5.")
     return is_last_release and director.wants_agent and director.lacks_version

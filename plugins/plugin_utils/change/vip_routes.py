@@ -13,7 +13,12 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import DirectorReport, Requirements, Router
+    from ansible_collections.lvs.cluster.plugins.module_utils.health.records import (
+        DirectorReport,
+        Requirements,
+        Router,
+        Service,
+    )
 
 _ORDINARY_PRIORITIES = range(4, 250)
 """The agent gives the others for a reason, such as a standby or a takeover, whatever the file says."""
@@ -21,7 +26,7 @@ _ORDINARY_PRIORITIES = range(4, 250)
 
 @dataclass(frozen=True)
 class Node:
-    """A director at one moment. file: what it runs, or None.
+    """A director at one moment. file: what it runs, or None. holds: the VIPs that it has before the play.
 
     report: from before the play. None if the play leaves it out, and assumes that it runs the cluster configuration.
     held: the instances that a joint change keeps in FAULT. is_restarted: it has got another agent.
@@ -35,10 +40,19 @@ class Node:
     is_standby: bool = False
     is_restarted: bool = False
 
+    @property
+    def routers(self) -> Sequence[Router]:
+        """The virtual routers in its file."""
+        return self.file["routers"] if self.file else ()
+
+    @property
+    def services(self) -> Sequence[Service]:
+        """The virtual services in its file."""
+        return self.file["services"] if self.file else ()
+
     def find_router(self, vip: str) -> Router | None:
         """Return the virtual router that has a VIP in its file."""
-        routers = self.file["routers"] if self.file else ()
-        return next((one for one in routers if any(item["address"] == vip for item in one["addresses"])), None)
+        return next((router for router in self.routers if vip in list_vips(router)), None)
 
 
 class Cause(enum.Enum):
@@ -71,7 +85,7 @@ class Move(NamedTuple):
 
 @dataclass
 class Route:
-    """What becomes of one VIP. master: the director that has it, after `follow` in the end; '' if none does."""
+    """What becomes of one VIP. master: the director that has it after the last move; '' if none does."""
 
     vip: str
     master: str
@@ -79,7 +93,7 @@ class Route:
 
     @property
     def stations(self) -> list[str]:
-        """Its masters in turn."""
+        """The hosts that are its master, in order. '' stands for its removal."""
         others = [move.target for move in self.moves if move.target != move.source]
         return [self.moves[0].source if self.moves else self.master, *others]
 
@@ -89,10 +103,15 @@ Steps = Sequence[tuple[str, Node]]
 """The directors that change, in order, each with what it is afterwards."""
 
 
+def list_vips(router: Router) -> list[str]:
+    """Return the addresses of a virtual router."""
+    return [item["address"] for item in router["addresses"]]
+
+
 def follow(nodes: Nodes, steps: Steps) -> list[Route]:
     """Return the route of each VIP that has one master before the play."""
-    routers = [router for node in nodes.values() if node.file for router in node.file["routers"]]
-    vips = dict.fromkeys(item["address"] for router in routers if not router["shared"] for item in router["addresses"])
+    routers = [router for node in nodes.values() for router in node.routers if not router["shared"]]
+    vips = dict.fromkeys(vip for router in routers for vip in list_vips(router))
     # No client uses the link-local VIP that VRRP demands for IPv6.
     routes = (_Election(vip, nodes).run(steps) for vip in vips if not vip.startswith("fe80:"))
     return [route for route in routes if route.stations[0]]
@@ -102,12 +121,14 @@ class _Election:
     """The election for one VIP."""
 
     def __init__(self, vip: str, nodes: Nodes) -> None:
-        self._vip, self._first, self._nodes = vip, nodes, dict(nodes)
+        """Begin with the director that has the VIP, or else with the best one that the play has not examined."""
+        self._vip, self._initial_nodes, self._nodes = vip, nodes, dict(nodes)
         holders = [host for host, node in nodes.items() if vip in node.holds]
-        unseen = [host for host in self._list_candidates() if nodes[host].report is None]
-        self._route = Route(vip, next(iter(holders or unseen), ""))
+        unexamined = [host for host in self._list_candidates() if nodes[host].report is None]
+        self._route = Route(vip, next(iter(holders or unexamined), ""))
 
     def run(self, steps: Steps) -> Route:
+        """Apply the steps, then release the directors that a joint change has held, and return the route."""
         for host, after in steps:
             before, self._nodes[host] = self._nodes[host], after
             if host == self._route.master and (cause := self._find_cause(before, after)):
@@ -128,20 +149,26 @@ class _Election:
             return Cause.ENGINE
         if new["name"] in after.held:
             return Cause.FAULT
-        running = {router["name"] for router in before.file["routers"]} if before.file else set()
+        running = {router["name"] for router in before.routers}
         has_group_grown = old["name"] == new["name"] and not running.issuperset(new["keywords"]["group"])
         if after.engine == "keepalived" and has_group_grown:
             return Cause.REGROUPING
         return Cause.RESTART if _identify(old) != _identify(new) else None
 
     def _give_up(self, host: str, before: Node, cause: Cause) -> None:
+        """Move the VIP from its master to the best other director. It stays if there is none, or only starts anew."""
         candidates = self._list_candidates()
-        others = [] if cause in IN_PLACE else [other for other in candidates if other != host]
-        self._move(next(iter(others or candidates), ""), cause, before)
+        others = [other for other in candidates if other != host]
+        if others and cause not in IN_PLACE:
+            candidates = others
+        self._move(candidates[0] if candidates else "", cause, before)
 
     def _preempt(self) -> None:
+        """Move the VIP to the best director that outranks its master and may preempt."""
         master = self._route.master
-        for host in self._list_candidates() if master else ():
+        if not master:
+            return
+        for host in self._list_candidates():
             router = self._nodes[host].find_router(self._vip)
             if router and not router["keywords"]["nopreempt"] and self._rank(host) > self._rank(master):
                 self._move(host, Cause.ELECTION, self._nodes[master])
@@ -157,20 +184,21 @@ class _Election:
 
     def _rank(self, host: str) -> int:
         """Return the effective priority of a director, or 0 if it cannot be master."""
-        node, first = self._nodes[host], self._first[host]
-        router, earlier = node.find_router(self._vip), first.find_router(self._vip)
+        node, initial = self._nodes[host], self._initial_nodes[host]
+        router, old_router = node.find_router(self._vip), initial.find_router(self._vip)
         if router is None or router["name"] in node.held:
             return 0
-        instance = first.report["instances"].get(earlier["name"]) if first.report and earlier else None
-        if instance and instance["state"] == "FAULT":
+        reported = initial.report["instances"].get(old_router["name"]) if initial.report and old_router else None
+        if reported and reported["state"] == "FAULT":
             return 0
         if node.is_standby:
             return 1
-        if not instance or not earlier or instance["priority"] in (0, earlier["priority"]):
+        if not reported or not old_router or reported["priority"] in (0, old_router["priority"]):
             return router["priority"]
-        if instance["priority"] not in _ORDINARY_PRIORITIES:
-            return instance["priority"]
-        return max(1, router["priority"] + instance["priority"] - earlier["priority"])  # the weights of its trackers
+        if reported["priority"] not in _ORDINARY_PRIORITIES:
+            return reported["priority"]
+        tracker_weights = reported["priority"] - old_router["priority"]
+        return max(1, router["priority"] + tracker_weights)
 
 
 def _identify(router: Router) -> object:
