@@ -98,7 +98,7 @@ class ActionModule(ScopedAction):
             result.update(_forecast_maintenance(surveys, task_vars or {}))
         if args["show"] is not None:
             if args["show"].get("is_strict"):
-                failures = [args["show"].get("failure"), _object_strictly(surveys, task_vars or {})]
+                failures = [args["show"].get("failure"), _describe_strict_failure(surveys, task_vars or {})]
                 args["show"]["failure"] = "\n".join(filter(None, failures))
             is_required = any(name in required for name in result.get("dark", ()))
             return ending.show_result(result, args["show"], is_required=is_required)
@@ -114,7 +114,7 @@ def _is_set(survey: Survey, switch: str, variables: dict[str, Any]) -> bool:
     return is_on or bool(variables.get("lvs_change", {}).get(switch))
 
 
-def _object_strictly(surveys: list[Survey], variables: dict[str, Any]) -> str:
+def _describe_strict_failure(surveys: list[Survey], variables: dict[str, Any]) -> str:
     """Return why `verify` fails with lvs_strict, or ''."""
     lines = []
     for survey in surveys:
@@ -125,10 +125,15 @@ def _object_strictly(surveys: list[Survey], variables: dict[str, Any]) -> str:
 
 
 def _forecast_maintenance(surveys: list[Survey], variables: dict[str, Any]) -> dict[str, object]:
-    """Return, by director, the forecast for its cluster and its refusal, and what has come true of the first one."""
-    first = plain(variables.get("lvs_maintain_planned", {}).get("forecasts", {}))
+    """Return the keys `forecasts` and `reviews` of the step `maintenance`, each by director.
+
+    The step runs before and after the work. The second run reviews the forecast of the first.
+    """
+    earlier_forecasts = plain(variables.get("lvs_maintain_planned", {}).get("forecasts", {}))
     forecasts, reviews = {}, {}
-    for survey in (survey for survey in surveys if survey.directors):
+    for survey in surveys:
+        if not survey.directors:
+            continue
         order = maintenance.list_order(survey)
         predicted = forecast.predict_maintenance(survey, order)
         may_break = not _is_set(survey, forecast.STRICT, variables) or _is_set(survey, forecast.ACCEPT, variables)
@@ -136,11 +141,12 @@ def _forecast_maintenance(surveys: list[Survey], variables: dict[str, Any]) -> d
         for host in order:
             forecasts[host] = {
                 "lines": predicted.format(),
-                "refusal": refusal and f"Nothing was changed: {refusal}",
+                "refusal": f"Nothing was changed: {refusal}" if refusal else "",
                 "stations": predicted.stations,
             }
-            if host in first:  # a reboot resets the counters, so only the last master is compared
-                reviews[host] = forecast.review(forecast.Forecast((), first[host]["stations"]), None, survey.directors)
+            if host in earlier_forecasts:  # a reboot resets the counters, so only the last master is compared
+                earlier = forecast.Forecast(stations=earlier_forecasts[host]["stations"])
+                reviews[host] = forecast.review(earlier, before=None, after=survey.directors)
     return {"forecasts": forecasts, "reviews": reviews}
 
 
@@ -186,17 +192,14 @@ def _run_preflight(
     if refused and (not is_partial or len(refused) == len(surveys)):
         return _refuse([problem for found in problems.values() for problem in found])
     backups, holders = handover.order_directors(surveys)
+    admitted = [survey for survey in surveys if survey.name not in refused]
     return {
         "backups": backups,
         "holders": holders,
         "pending": [host for survey in surveys for host in preflight.list_pending(survey)],
         "refused": {name: _render(problems[name]) for name in refused},
-        "lacks_conntrackd": [
-            host for one in surveys if one.name not in refused for host in preflight.list_lacking_conntrackd(one)
-        ],
-        "lacks_nft": [
-            host for one in surveys if one.name not in refused for host in preflight.list_lacking_nft(one, engines)
-        ],
+        "lacks_conntrackd": [host for survey in admitted for host in preflight.list_lacking_conntrackd(survey)],
+        "lacks_nft": [host for survey in admitted for host in preflight.list_lacking_nft(survey, engines)],
         "warnings": [problem.render() for name, found in problems.items() if name not in refused for problem in found],
         **_record_baseline(surveys, warned),
     }

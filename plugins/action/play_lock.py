@@ -59,25 +59,32 @@ class ActionModule(DelegatedAction):
         return {"is_silent": is_over and play_lock.KEPT not in output}
 
     def _find_receipt(self, marker: Path) -> Path:
+        """Return the controller's file that exists once this play has locked the task's director."""
         return marker / self.get_target(self._variables).encode().hex()[:255]
 
     def _lock(self, marker: Path, token: str) -> str:
         """Wait for as long as a dead controller's lock can last. Returns the play that still has the lock, or ''."""
-        play, user = os.getppid(), signature.find_user()
-        own = f"process {play} of {user} on {socket.gethostname()}, since {time.strftime('%H:%M UTC', time.gmtime())}"
-        own, is_rollback = " ".join(own.split()), self._variables["lvs_change"].get("kind") == "rollback"
-        request, renewal = (play_lock.format_request(token, own, is_urgent=each) for each in (is_rollback, False))
+        play_pid, user = os.getppid(), signature.find_user()
+        this_play = (
+            f"process {play_pid} of {user} on {socket.gethostname()}, since {time.strftime('%H:%M UTC', time.gmtime())}"
+        )
+        this_play = " ".join(this_play.split())
+        is_rollback = self._variables["lvs_change"].get("kind") == "rollback"
+        request = play_lock.format_request(token, this_play, is_urgent=is_rollback)
+        renewal = play_lock.format_request(token, this_play)
         output = self._ask(request)
-        ends = time.monotonic() + play_lock.LEASE_TIME + POLL_INTERVAL
+        deadline = time.monotonic() + play_lock.LEASE_TIME + POLL_INTERVAL
         if holder := play_lock.find_holder(output):
             self._display.display(f"{self.get_target(self._variables)}: waiting for another play: {holder}")
-        while play_lock.find_holder(output) and time.monotonic() < ends:
+        while play_lock.find_holder(output) and time.monotonic() < deadline:
             time.sleep(POLL_INTERVAL)
             output = self._ask(request)
         if play_lock.TAKEN in output:
             self._find_receipt(marker).touch()
             release = play_lock.format_release(token)
-            lock_keeper_io.start(play, marker, lambda: self._ask_quietly(renewal), lambda: self._ask_quietly(release))
+            lock_keeper_io.start(
+                play_pid, marker, lambda: self._ask_quietly(renewal), lambda: self._ask_quietly(release)
+            )
         return play_lock.find_holder(output)
 
     def _ask(self, command: str) -> str:

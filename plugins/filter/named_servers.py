@@ -36,21 +36,25 @@ def named_servers(
     entries = value if isinstance(value, (list, tuple)) else str(value).split(",")
     servers = {}
     for name in filter(None, (str(entry).strip() for entry in entries)):
-        hosts = groups[name] if name in groups and name not in groups["all"] else [name]
+        is_group = name in groups and name not in groups["all"]  # a host of the same name wins
+        hosts = groups[name] if is_group else [name]
         if not hosts and hostvars is not None:
             raise AnsibleFilterError(f"the group {name} has no host; nothing was changed")
         for host in hosts:
-            is_known = hostvars is not None and host in groups["all"]
-            servers[host] = _find_addresses(host, hostvars[host], imported or {}) if hostvars and is_known else [host]
+            if hostvars and host in groups["all"]:
+                servers[host] = _find_addresses(host, hostvars[host], imported or {})
+            else:
+                servers[host] = [host]
     return servers
 
 
-def _find_addresses(host: str, own: Mapping[str, Any], imported: Mapping[str, Any]) -> list[str]:
+def _find_addresses(host: str, variables: Mapping[str, Any], imported: Mapping[str, Any]) -> list[str]:
+    """Return a host's addresses from the first variable that has any. imported: the importing playbook's, by host."""
     found = (
         imported.get(host, {}).get("lvs_address")
-        or own.get("lvs_address")
-        or own.get("lvs_found", {}).get("addresses")
-        or own.get("ansible_host")
+        or variables.get("lvs_address")
+        or variables.get("lvs_found", {}).get("addresses")
+        or variables.get("ansible_host")
         or host
     )
     return [str(address) for address in found] if isinstance(found, (list, tuple)) else [str(found)]

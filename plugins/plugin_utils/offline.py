@@ -97,16 +97,17 @@ def list_files(action: ScopedAction, known: Inventory, outcome: check.Outcome) -
 
 
 def _list_conntrackd_files(document: model.Document, known: Inventory, host: str) -> Iterator[tuple[str, str]]:
-    """Yield the file for conntrack_sync. The agent finds interface and addresses itself; here they are the facts'."""
+    """Yield the path and text of conntrackd's file. The facts supply what the agent would read from the kernel."""
     settings = effective.global_defs(document)
-    for peer in settings.peers if settings.conntrack_sync else ():
-        address = known.address(host, family_of(peer.address)) or keys.AUTO
-        interfaces = (name for name, own in list_own_addresses(known.read_facts(host)) if str(own.ip) == address)
-        of_pair = {
-            str(own.ip) for one in known.directors(host) for _name, own in list_own_addresses(known.read_facts(one))
-        }
-        vips = {item.address.partition("/")[0] for one in document.vrrp_instances for item in one.all_addresses}
-        yield bridge.write_conntrackd_file(next(interfaces, keys.AUTO), address, peer.address, [*(of_pair - vips)])
+    if not settings.conntrack_sync:
+        return
+    addresses = {name: list(list_own_addresses(known.read_facts(name))) for name in known.directors(host)}
+    of_pair = {str(address.ip) for listed in addresses.values() for _interface, address in listed}
+    vips = {item.address.partition("/")[0] for instance in document.vrrp_instances for item in instance.all_addresses}
+    for peer in settings.peers:
+        source = known.address(host, family_of(peer.address)) or keys.AUTO
+        interface = next((name for name, address in addresses[host] if str(address.ip) == source), keys.AUTO)
+        yield bridge.write_conntrackd_file(interface, source, peer.address, list(of_pair - vips))
 
 
 def write_files(dest: str, files: Mapping[str, str], *, is_dry: bool) -> bool:

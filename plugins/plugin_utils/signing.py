@@ -18,7 +18,10 @@ GENERAL_REASON = "lvs_reason"
 
 
 def sign_play(variables: Mapping[str, Any], own_variable: str = GENERAL_REASON) -> signature.Signature:
-    """Return the play's signature. The variable is not templated, because it may come from a commit's message."""
+    """Return who runs the play, and the reason in `own_variable` or else in lvs_reason.
+
+    The reason is not templated, because it may come from a commit's message.
+    """
     name = own_variable if own_variable in variables else GENERAL_REASON
     user = f"{signature.find_user()}@{socket.gethostname().partition('.')[0]}"[: signature.MAX_USER]
     reason = variables.get(name)

@@ -84,8 +84,8 @@ def weigh_evidence(
     counted = []
     at_servers = []
     excused: list[tuple[str, Excuse]] = []
-    declared: dict[str, list[Measurement]] = {}
-    best_grade = ALL_SERVED
+    graded_by_host: dict[str, list[Measurement]] = {}
+    grade_limit = ALL_SERVED
     for host, measurement in survey.measurements.get(name, ()):
         excuse, graded = None, measurement
         if measurement["result"] == NOT_MEASURED:
@@ -100,22 +100,31 @@ def weigh_evidence(
         elif "server" in measurement:
             at_servers.append((host, measurement))
             # A failing server counts against every sender, wherever the scheduler has led that sender's own requests.
-            best_grade = min(best_grade, _grade([graded]))
+            grade_limit = min(grade_limit, _grade([graded]))
         else:
             counted.append((host, measurement))
         if "server" not in measurement and (excuse is None or excuse.may_hide_outage):
-            declared.setdefault(host, []).append(graded)
+            graded_by_host.setdefault(host, []).append(graded)
 
-    grades = {host: min(best_grade, _grade(measurements)) for host, measurements in declared.items()}
+    grades = {host: min(grade_limit, _grade(measurements)) for host, measurements in graded_by_host.items()}
     if "probe-failed" in survey.ignored:
         grades = {}
     if counted or at_servers:
-        counted = [(host, measurement) for host, measurement in counted if host not in survey.expected] or counted
-        declared_grade = min(best_grade, _grade([one for host, _measurement in counted for one in declared[host]]))
-        methods = (frozenset(server["method"] for server in service["servers"]) or None) if service else frozenset()
+        of_probe_hosts = [(host, measurement) for host, measurement in counted if host not in survey.expected]
+        counted = of_probe_hosts or counted
+        of_counted_hosts = [graded for host, _measurement in counted for graded in graded_by_host[host]]
+        declared_grade = min(grade_limit, _grade(of_counted_hosts))
+        methods = _collect_methods(service)
         return Evidence(counted + at_servers, "", grades, declared_grade=declared_grade, methods=methods)
     remedy = next((excuse.remedy for _host, excuse in excused if excuse.remedy), "")
     return Evidence([], _explain_lack_of_evidence(survey, service, excused), grades, remedy)
+
+
+def _collect_methods(service: Service | None) -> frozenset[str] | None:
+    """Return the forwarding methods of a service: none for a floating IP, and None if the file names no server."""
+    if service is None:
+        return frozenset()
+    return frozenset(server["method"] for server in service["servers"]) or None
 
 
 def _explain_lack_of_evidence(survey: Survey, service: Service | None, excused: Sequence[tuple[str, Excuse]]) -> str:
@@ -146,7 +155,7 @@ def list_problems(name: str, evidence: Evidence, *, is_explained: bool, repeats_
 
 
 def _choose_remedy(evidence: Evidence, *, is_explained: bool) -> str:
-    """Return the remedy for the failure that tells most: a response, and else one at a known server."""
+    """Return the remedy for the most telling failure: a bad response, or else a failed request to a single server."""
     failed = (measurement for _host, measurement in evidence.counted if measurement["result"] != SERVED)
     worst = max(failed, key=lambda measurement: (measurement["result"] == BAD_RESPONSE, "server" in measurement))
     symptom = read_symptom(worst)

@@ -65,11 +65,8 @@ def list_pending(survey: Survey) -> list[str]:
 
 def list_lacking_nft(survey: Survey, engines: Mapping[str, str]) -> list[str]:
     """Return the directors that lack nft, and would use it. keepalived does only for `snat` and `ports`."""
-    return [
-        host
-        for host, report in survey.directors.items()
-        if report.get("nft", "present") != "present" and (engines.get(host, "agent") == "agent" or _needs_nft(report))
-    ]
+    lacking = [host for host, report in survey.directors.items() if report.get("nft", "present") != "present"]
+    return [host for host in lacking if engines.get(host, "agent") == "agent" or _needs_nft(survey.directors[host])]
 
 
 def list_lacking_conntrackd(survey: Survey) -> list[str]:
@@ -78,6 +75,7 @@ def list_lacking_conntrackd(survey: Survey) -> list[str]:
 
 
 def _needs_nft(report: DirectorReport) -> bool:
+    """Return whether a director's file cannot work without the nft that it lacks."""
     return any(Finding(*row).code == "nft-missing" for row in report["findings"])
 
 

@@ -275,6 +275,7 @@ def _find_better_predecessor(baseline: Mapping[str, Before], verdict: Verdict, n
 
 
 def _has_regressed(before: Before, health: ServiceHealth) -> bool:
+    """Return whether a service is worse than before the change, by the requests or else by the rules."""
     if health.evidence.declared_grade != measured.ALL_SERVED and _list_worse_hosts(before, health):
         return True
     errors = _list_rule_errors(health)
@@ -292,7 +293,8 @@ def _fails_former_master(before: Before, health: ServiceHealth) -> bool:
     A master sends nothing to its own VIP, so in a pair no sender can be compared with itself after a move.
     """
     grades = health.evidence.grades
-    if before["grade"] != measured.ALL_SERVED or not before["grades"].keys().isdisjoint(grades):
+    has_common_sender = any(host in grades for host in before["grades"])
+    if before["grade"] != measured.ALL_SERVED or has_common_sender:
         return False
     has_failed = health.evidence.declared_grade not in (None, measured.ALL_SERVED)
     return has_failed and any(grades[host] != measured.ALL_SERVED for host in before["masters"] if host in grades)

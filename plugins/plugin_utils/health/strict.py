@@ -19,11 +19,12 @@ _NO_BACKUP = "no-backup"
 
 
 def list_objections(survey: Survey) -> list[str]:
-    """Return a line for each reason. lvs_ignore_findings takes the code in it."""
+    """Return a line for each reason. Each begins with the code by which lvs_ignore_findings turns it off."""
     findings = [finding for finding in drift.list_problems(survey) if finding.code not in survey.ignored]
     for host, report in survey.directors.items():
-        findings += [one.on(host) for one in survey.list_findings(report["findings"]) if one.code in _UNSETTLED]
-    lines = [f"{finding.code}: {f'{finding.host}: ' if finding.host else ''}{finding.cause}" for finding in findings]
+        of_host = survey.list_findings(report["findings"])
+        findings += [finding.on(host) for finding in of_host if finding.code in _UNSETTLED]
+    lines = [": ".join(filter(None, (finding.code, finding.host, finding.cause))) for finding in findings]
     if _NO_BACKUP not in survey.ignored:
         lines += [f"{_NO_BACKUP}: {text}" for text in _list_lacking_backups(survey)]
     return list(dict.fromkeys(lines))
@@ -34,24 +35,27 @@ def _list_lacking_backups(survey: Survey) -> Iterator[str]:
     routers = survey.list_routers()
     if not routers and sum(bool(report["engine"]) for report in survey.directors.values()) < 2:
         yield "fewer than two directors are known to run"
-    vips: dict[str, list[str]] = {}
-    for vip, own in routers.items():
-        holder = next((host for host in own if vip in survey.directors.get(host, {"holds": ()})["holds"]), None)
+    vips_by_reason: dict[str, list[str]] = {}
+    for vip, router_by_host in routers.items():
+        examined = [host for host in router_by_host if host in survey.directors]
+        holder = next((host for host in examined if vip in survey.directors[host]["holds"]), None)
         if holder is None:
             continue
-        master = handover.Participant(holder, own[holder], survey.directors[holder])
+        master = handover.Participant(holder, router_by_host[holder], survey.directors[holder])
         obstacles = {
-            peer.host: _find_obstacle(survey, master, peer) for peer in handover.list_peers(survey, holder, own)
+            peer.host: _find_obstacle(survey, master, peer)
+            for peer in handover.list_peers(survey, holder, router_by_host)
         }
         if all(obstacles.values()):
             reasons = [f"{host} {obstacle}" for host, obstacle in obstacles.items()]
             reasons += [f"{host} was not examined" for host in survey.missing]
-            vips.setdefault("; ".join(reasons) or "there is no other director", []).append(vip)
-    for reason, names in vips.items():
-        yield f"no director could take over {list_names(names)}: {reason}"
+            vips_by_reason.setdefault("; ".join(reasons) or "there is no other director", []).append(vip)
+    for reason, vips_at_risk in vips_by_reason.items():
+        yield f"no director could take over {list_names(vips_at_risk)}: {reason}"
 
 
 def _find_obstacle(survey: Survey, master: handover.Participant, peer: handover.Participant) -> str:
+    """Return why a peer could not take over from the master, as the end of a sentence, or ''."""
     if peer.report["engine"] and peer.router["name"] not in peer.report["instances"]:
         return f"does not run {peer.router['name']}"
     return handover.find_obstacle(survey, master, peer)

@@ -72,33 +72,41 @@ def describe_clusters(
 
 
 def _list_written(description: Any, files: Iterable[Requirements]) -> dict[str, list[str]]:
-    """The defaults that a short form chooses for each VIP and service. If no item is clearly its own, all count."""
-    common = dict(description)
-    vips, services = (
-        [item for key in keys for item in as_list(common.pop(key, []))]
-        for keys in (
-            ("vip", "gateway", "vrrp_instance", "vrrp_instances"),
-            ("services", "virtual_server", "virtual_servers"),
-        )
-    )
+    """Return, by VIP and by service, the keywords of DEFAULTS that the user has written in a short form.
+
+    They are looked for in the items that describe that VIP or service, or in all items if none clearly does.
+    """
+    top_level = dict(description)
+
+    def pop_items(*keys: str) -> list[Any]:
+        return [item for key in keys for item in as_list(top_level.pop(key, []))]
+
+    vip_items = pop_items("vip", "gateway", "vrrp_instance", "vrrp_instances")
+    service_items = pop_items("services", "virtual_server", "virtual_servers")
     places: dict[str, object] = {}
     for file in files:
-        for vip in {item["address"] for router in file["routers"] for item in router["addresses"]} - places.keys():
-            places[vip] = [common, [item for item in vips if _names_address(item, vip)] or vips]
-        for service in (one for one in file["services"] if one["name"] not in places):
-            places[service["name"]] = [item for item in services if _is_item_of(item, service)] or services
+        vips = {item["address"] for router in file["routers"] for item in router["addresses"]}
+        for vip in vips - places.keys():
+            matching = [item for item in vip_items if _names_address(item, vip)]
+            places[vip] = [top_level, matching or vip_items]
+        for service in file["services"]:
+            if service["name"] not in places:
+                matching = [item for item in service_items if _is_item_of(item, service)]
+                places[service["name"]] = matching or service_items
     return {name: [word for word in expectations.DEFAULTS if has_key(place, word)] for name, place in places.items()}
 
 
 def _names_address(value: object, address: str) -> bool:
+    """Return whether an address occurs anywhere in a value of the configuration."""
     return address in re.findall(r"[\w.:]+", str(value))
 
 
 def _is_item_of(item: object, service: Service) -> bool:
+    """Return whether an item of `services` has this service's port, and its VIP unless it names none."""
     if not isinstance(item, dict):
         return False
-    kind, addresses = find_type(item), item.get("vip") or item.get("address")
-    ports = as_list(item.get("port", kind.port if kind else None))
+    service_type, addresses = find_type(item), item.get("vip") or item.get("address")
+    ports = as_list(item.get("port", service_type.port if service_type else None))
     return str(service["port"]) in map(str, ports) and (not addresses or _names_address(addresses, service["address"]))
 
 

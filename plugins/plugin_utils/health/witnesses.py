@@ -100,7 +100,11 @@ def _may_bypass_master(survey: Survey, service: Service, earlier: str, witness: 
     is_client = witness not in survey.expected
     if service["snat"] or (is_client and earlier == service["name"]):
         return False
-    sources = [one["source"] for host, one in survey.measurements.get(earlier, ()) if host == witness and one["source"]]
+    sources = [
+        measurement["source"]
+        for host, measurement in survey.measurements.get(earlier, ())
+        if host == witness and measurement["source"]
+    ]
     present_methods: dict[str, str] = {}
     for report in survey.directors.values():
         if earlier in report["running"]:
