@@ -18,18 +18,22 @@ def insecure(path: str) -> str | None:
 
     As for keepalived, a sticky directory such as /tmp is safe: nobody else can rename or delete what root has there.
     """
-    folder, names, links = "/", os.path.join("/", path).split("/"), 0
-    while names:
-        element = os.path.normpath(os.path.join(folder, names.pop(0)))
+    folder, link_count = "/", 0
+    names_left = os.path.join("/", path).split("/")
+    while names_left:
+        element = os.path.normpath(os.path.join(folder, names_left.pop(0)))
         try:
             status = os.lstat(element)
             if not stat.S_ISLNK(status.st_mode):
-                folder, reason = element, _find_writer(element, status)
-            elif status.st_uid != 0 and os.stat(folder).st_mode & stat.S_ISVTX:
+                reason = _find_writer(element, status)
+                folder = element
+            elif status.st_uid != 0 and os.stat(folder).st_mode & stat.S_ISVTX:  # its owner can replace this link
                 reason = f"belongs to user {status.st_uid}"
-            else:
-                folder, names, links = "/", [*os.path.join(folder, os.readlink(element)).split("/"), *names], links + 1
-                reason = "has too many symbolic links" if links > _MAX_LINKS else ""
+            else:  # go on with the link's target, from the root
+                target = os.path.join(folder, os.readlink(element))
+                folder, names_left = "/", target.split("/") + names_left
+                link_count += 1
+                reason = "has too many symbolic links" if link_count > _MAX_LINKS else ""
         except OSError as error:
             return f"{element}: {error.strerror}"
         if reason:

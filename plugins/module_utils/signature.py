@@ -29,7 +29,7 @@ _Row = TypeVar("_Row", bound="Signed")
 
 
 class Signature(NamedTuple):
-    """time: seconds since the epoch. That of a command which an earlier version has recorded is empty."""
+    """Who has given a command, and why. time: seconds since the epoch. Release 1.5 has recorded none of them."""
 
     user: str = ""
     reason: str = ""
@@ -37,7 +37,7 @@ class Signature(NamedTuple):
 
     @property
     def is_empty(self) -> bool:
-        """Whether it says nothing."""
+        """Whether it has neither a user nor a reason."""
         return not (self.user or self.reason)
 
     def add_to(self, row: _Row) -> _Row:
@@ -67,6 +67,7 @@ def sign(user: object, reason: object, now: float) -> Signature:
 
 
 def _read_text(key: str, value: object, limit: int) -> str:
+    """Return the value of a key as one printable line of at most `limit` characters. Raises ValueError."""
     if value is None:
         return ""
     if not isinstance(value, str):
@@ -78,7 +79,7 @@ def _read_text(key: str, value: object, limit: int) -> str:
 
 
 def load(row: Any) -> Signature:
-    """Return a stored or received signature. A bad one is empty, because its command must hold all the same."""
+    """Return the signature in a stored or received list. A bad list gives UNSIGNED, so that its command still holds."""
     with contextlib.suppress(TypeError, ValueError):
         user, reason, when, *_later = row
         if 0 <= when < _LAST_TIME:
@@ -94,17 +95,20 @@ def describe(signed: Signed) -> str:
 
 def find_user() -> str:
     """Return the person who runs this process, also behind sudo or su."""
+    is_root = os.getuid() == 0
     name = os.environ.get(USER_VARIABLE) or os.environ.get("SUDO_USER")
-    if not name and os.getuid() == 0:
+    if not name and is_root:
         with contextlib.suppress(OSError):
             name = os.getlogin()
-    return printable(name or os.environ.get("LOGNAME") or ("root" if os.getuid() == 0 else f"user {os.getuid()}"))
+    account = "root" if is_root else f"user {os.getuid()}"
+    return printable(name or os.environ.get("LOGNAME") or account)
 
 
 def send_to_any_version(send: Callable[[Mapping[str, object]], Any], request: Mapping[str, object]) -> Any:
     """Return the response to a request. An agent of version 1.5 refuses newer keys, and gets it again without them."""
     response = send(request)
     error = str(response.get("error")) if isinstance(response, dict) else ""
-    if not error.startswith(tuple(f"unknown key {key!r}" for key in _KEYS_AFTER_1_5)):
+    is_old_agent = any(error.startswith(f"unknown key {key!r}") for key in _KEYS_AFTER_1_5)
+    if not is_old_agent:
         return response
     return send({key: value for key, value in request.items() if key not in _KEYS_AFTER_1_5})

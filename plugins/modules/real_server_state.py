@@ -186,7 +186,7 @@ WEEK = 7 * 86400
 
 
 class Named(NamedTuple):
-    """targets: by each text of the options `server` and `replacement`."""
+    """What the options name. targets: for each entry of `server` and `replacement`. replacement: all of the latter."""
 
     targets: Mapping[str, plan.Target]
     replacement: plan.Target
@@ -199,9 +199,9 @@ def table(configured: Container[ServiceKey] = ()) -> list[ipvs_table.Row]:
 
 def is_sticky(target: plan.Target) -> bool:
     """Whether the server is in a persistent service of the kernel's table."""
-    services = [one for one in ipvs_table.services(ipvs_table_io.read_table_text()) if one["persistent"]]
-    servers = [server for service in services for server in service["real_servers"]]
-    return any(target.matches(plan.format_server(one["address"], one["port"]), None) for one in servers)
+    services = ipvs_table.services(ipvs_table_io.read_table_text())
+    servers = [server for service in services if service["persistent"] for server in service["real_servers"]]
+    return any(target.matches(plan.format_server(server["address"], server["port"]), None) for server in servers)
 
 
 def refuse_unknown(module: AnsibleModule, places: list[plan.Place], target: plan.Target) -> None:
@@ -223,7 +223,10 @@ def was_drained(target: plan.Target) -> bool:
 def check_floor(
     module: AnsibleModule, rows: list[ipvs_table.Row], target: plan.Target, record: plan.Record, ready: Container[str]
 ) -> plan.Plan:
-    """Plan the drain, or fail. ready: as ADDRESS:PORT, the replacements that would get clients when they return."""
+    """Plan the drain, or fail if a service would keep too few servers.
+
+    ready: the replacements that would get clients when they return, as ADDRESS:PORT. Check mode counts them in.
+    """
     if module.check_mode:
         rows = [row._replace(weight=row.weight or 1) if row.destination in ready else row for row in rows]
     planned = plan.drain(rows, plan.matching_rows(rows, target), record, module.params["floor"])
@@ -253,34 +256,39 @@ def by_agent(module: AnsibleModule, target: plan.Target, drains: list[Drain], na
     """Let the agent drain the server or return it to service, for each of its addresses that the agent knows."""
     if target.service:
         module.fail_json(msg="service: the agent takes a server out of all its services; use the option port instead")
-    out = {row["server"] for row in drains if "maintenance" not in row}
+    drained_names = {row["server"] for row in drains if "maintenance" not in row}
     status = extract_status(ask_agent("status"))
     places = plan.places_of_agent(status or {})
-    names = {plan.format_server(server, target.port): target._replace(servers=(server,)) for server in target.servers}
-    served_names = [name for name, one in names.items() if name in out or not plan.unknown(places, one)]
+    by_name = {plan.format_server(server, target.port): target._replace(servers=(server,)) for server in target.servers}
+    known_names = [
+        name for name, candidate in by_name.items() if name in drained_names or not plan.unknown(places, candidate)
+    ]
     draining = module.params["state"] != "serving"
-    if not served_names and (draining or not was_drained(target)):
+    if not known_names and (draining or not was_drained(target)):
         refuse_unknown(module, places, target)
     if draining:
-        todo = [name for name in served_names if name not in out]
+        to_change = [name for name in known_names if name not in drained_names]
     else:
-        todo = [name for name in served_names if any(overlap(name, drained) for drained in out)]
+        to_change = [name for name in known_names if any(overlap(name, other) for other in drained_names)]
     ready = list_passing(module, status, named.replacement)
     planned = check_floor(module, table(), target, {}, ready) if draining else plan.Plan()
     lacks_replacement = module.check_mode and bool(ready)  # the agent would refuse what it accepts after their return
-    if (module.check_mode or len(served_names) > 1) and not lacks_replacement:
-        try_commands(module, served_names, draining)
+    if (module.check_mode or len(known_names) > 1) and not lacks_replacement:
+        try_commands(module, known_names, draining)
     if not module.check_mode:
-        send_to_agent(module, todo, draining)
+        send_to_agent(module, to_change, draining)
         if not draining:
             records_io.release_drain(target)  # a maintenance from the time of keepalived
-        repeat_commands(module, [name for name in served_names if name not in todo], drains)
-    words = ("serving", "drained") if draining else ("drained", "serving")
-    before, after = ("".join(f"{name} {word}\n" for name in todo) for word in words)
+        repeat_commands(module, [name for name in known_names if name not in to_change], drains)
+    serving, drained = ("".join(f"{name} {state}\n" for name in to_change) for state in ("serving", "drained"))
+    diff = {"before": serving, "after": drained} if draining else {"before": drained, "after": serving}
     weights = {plan.place(row): weight for row, weight in planned.changes}
-    diff = {"before": before, "after": after}
-    known = [text for text, one in named.targets.items() if not plan.unknown(places, one) or was_drained(one)]
-    result = {"changed": bool(todo), "weights": weights, "diff": diff, "known": known}
+    known = [
+        text
+        for text, candidate in named.targets.items()
+        if not plan.unknown(places, candidate) or was_drained(candidate)
+    ]
+    result = {"changed": bool(to_change), "weights": weights, "diff": diff, "known": known}
     return {**result, "is_backup": readiness.is_backup(status)}
 
 
@@ -295,7 +303,7 @@ def make_signature(module: AnsibleModule) -> dict[str, Any]:
     return {"user": module.params["user"], "reason": module.params["reason"]}
 
 
-def make_drain_words(module: AnsibleModule) -> dict[str, Any]:
+def make_drain_keys(module: AnsibleModule) -> dict[str, Any]:
     """The keys of a request for a drain, besides its server."""
     options, sticky = module.params, module.params["sticky_timeout"]
     if sticky is None:
@@ -313,9 +321,9 @@ def try_commands(module: AnsibleModule, names: list[str], draining: bool) -> Non
 
 def send_to_agent(module: AnsibleModule, names: list[str], draining: bool) -> None:
     """Send the command for each address. If the agent refuses one of them, undo the earlier ones."""
-    command, words = ("drain", make_drain_words(module)) if draining else ("undrain", make_signature(module))
+    command, keys = ("drain", make_drain_keys(module)) if draining else ("undrain", make_signature(module))
     for number, name in enumerate(names):
-        answer = ask_agent(command, server=name, **words)
+        answer = ask_agent(command, server=name, **keys)
         if answer is None or not answer.get("ok"):
             if draining:
                 for earlier in names[:number]:
@@ -328,9 +336,12 @@ def repeat_commands(module: AnsibleModule, names: list[str], drains: list[Drain]
     requested = {row["server"]: row for row in drains if "maintenance" not in row}
     for name in names:
         if name in requested:
-            left = requested[name].get("seconds_left")
+            seconds_left = requested[name].get("seconds_left")
             ask_agent(
-                "drain", server=name, deadline=None if left is None else max(1.0, left), **make_drain_words(module)
+                "drain",
+                server=name,
+                deadline=None if seconds_left is None else max(1.0, seconds_left),
+                **make_drain_keys(module),
             )
         else:
             send_to_agent(module, [name], draining=False)
@@ -409,20 +420,21 @@ def read_drains(target: plan.Target) -> list[Drain] | None:
 
 def wait_for_clients(module: AnsibleModule, target: plan.Target, seconds: float) -> tuple[int, int]:
     """Wait up to `seconds` for the end of all connections and sessions. Returns how many of each are left."""
-    ends = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
     while True:
         drains = read_drains(target)
-        if seconds and drains == []:
+        is_undrained = drains is not None and not drains
+        if seconds and is_undrained:
             module.fail_json(msg=f"somebody has returned {' and '.join(target.servers)} to service during the wait")
         rows = table([target.service] if target.service else [])
         active = sum(row.active for row in plan.matching_rows(rows, target))
         sessions = sum(row.get("sessions", 0) for row in drains or ())
-        left = ends - time.monotonic()
-        if not (active or sessions) or left <= 0:
+        seconds_left = deadline - time.monotonic()
+        if not (active or sessions) or seconds_left <= 0:
             return active, sessions
-        time.sleep(min(left, 1.0))
-        if sessions and time.monotonic() >= ends - 1.0:  # their time is over, so the agent would count them no more
-            time.sleep(max(0.0, ends - time.monotonic()))
+        time.sleep(min(seconds_left, 1.0))
+        if sessions and time.monotonic() >= deadline - 1.0:  # their time is over, so the agent would count them no more
+            time.sleep(max(0.0, deadline - time.monotonic()))
             return active, sessions
 
 
@@ -447,17 +459,17 @@ def wait_for_checks(module: AnsibleModule, target: plan.Target) -> None:
 
 
 def read_servers(options: Mapping[str, Any]) -> tuple[plan.Target, Named]:
-    """The server of the task, and all that the options name. Raises TargetError."""
-    targets, others = target_io.read_targets(options["server"], options["port"]), {}
+    """Return one target for the option `server`, and all that it and `replacement` name. Raises TargetError."""
+    targets, replacements = target_io.read_targets(options["server"], options["port"]), {}
     if options["replacement"]:
         with contextlib.suppress(target_io.TargetError):  # the play refuses those that no director knows
-            others = target_io.read_targets(options["replacement"], options["port"])
+            replacements = target_io.read_targets(options["replacement"], options["port"])
     target = target_io.join_targets(targets)
-    replacement = target_io.join_targets(others) if others else plan.Target(())
-    both = sorted(set(target.servers) & set(replacement.servers))
-    if both and (target.port == replacement.port or None in (target.port, replacement.port)):
-        raise target_io.TargetError(f"{', '.join(both)} cannot replace itself", refused=True)
-    return target, Named({**targets, **others}, replacement)
+    replacement = target_io.join_targets(replacements) if replacements else plan.Target(())
+    common_addresses = sorted(set(target.servers) & set(replacement.servers))
+    if common_addresses and (target.port == replacement.port or None in (target.port, replacement.port)):
+        raise target_io.TargetError(f"{', '.join(common_addresses)} cannot replace itself", refused=True)
+    return target, Named({**targets, **replacements}, replacement)
 
 
 def main() -> None:
@@ -503,12 +515,12 @@ def main() -> None:
             result["is_sticky"] = is_sticky(target)
     except OSError as error:
         module.fail_json(msg=str(error))
-    waits = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
-    active, sessions = wait_for_clients(module, target, waits)
-    if active and waits:
-        module.warn(f"{' and '.join(target.servers)}: {active} active connections left after {waits} s")
-    if sessions and waits:
-        module.warn(f"{' and '.join(target.servers)}: {sessions} sticky clients left after {waits} s")
+    wait_time = options["deadline"] if options["state"] == "drained" and not module.check_mode else 0
+    active, sessions = wait_for_clients(module, target, wait_time)
+    if active and wait_time:
+        module.warn(f"{' and '.join(target.servers)}: {active} active connections left after {wait_time} s")
+    if sessions and wait_time:
+        module.warn(f"{' and '.join(target.servers)}: {sessions} sticky clients left after {wait_time} s")
     module.exit_json(active=active, sessions=sessions, **result)
 
 

@@ -50,6 +50,7 @@ def choose_remedy(result: str, symptom: Symptom, methods: Collection[str], *, is
 
 
 def _remedy_refusal(methods: Collection[str], *, is_direct: bool) -> str:
+    """Return the remedy for refused connections. The arguments are those of choose_remedy."""
     if not methods:
         return "start the application on the master, let it listen on the VIP, and see that no firewall rejects clients"
     place = "its own address" if set(methods) == {"NAT"} else "the VIP"

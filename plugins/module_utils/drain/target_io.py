@@ -23,16 +23,17 @@ class TargetError(Exception):
 
 def read_targets(servers: Sequence[str], port: int | None) -> dict[str, plan.Target]:
     """Return the target of each address, and of each name that this director knows. Raises TargetError without any."""
-    targets, unknown = {}, TargetError("name at least one")
+    targets, last_error = {}, TargetError("name at least one")
     for server in servers:
         try:
             targets[server] = _read_server(server, port)
         except TargetError as error:
-            if "real_servers" not in error.result:
+            is_unknown_name = "real_servers" in error.result
+            if not is_unknown_name:
                 raise
-            unknown = error
+            last_error = error
     if not targets:
-        raise unknown
+        raise last_error
     return targets
 
 
@@ -41,10 +42,12 @@ def join_targets(targets: Mapping[str, plan.Target]) -> plan.Target:
     ports = {target.port for target in targets.values()}
     if len(ports) > 1:
         raise TargetError(f"{', '.join(targets)} stand for different ports; name them one at a time", refused=True)
-    return plan.Target(tuple(dict.fromkeys(each for one in targets.values() for each in one.servers)), ports.pop())
+    addresses = dict.fromkeys(address for target in targets.values() for address in target.servers)
+    return plan.Target(tuple(addresses), ports.pop())
 
 
 def _read_server(server: str, port: int | None) -> plan.Target:
+    """Return the target for an address, or for a name in the agent's status. Raises TargetError."""
     try:
         return plan.Target((str(ip_address(server)),), port)
     except ValueError as error:

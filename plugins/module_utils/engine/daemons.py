@@ -38,18 +38,22 @@ class Result(NamedTuple):
 
 
 def examine(unit: str, had_daemon: Callable[[str], bool]) -> Generator[Question, str, Result]:
-    """Return the state of a unit. One with a running daemon needs a single question."""
-    detail = yield unit, "SubState"
-    if detail == "running":
+    """Return the state of a unit. had_daemon: tells whether a unit has had a daemon since the boot.
+
+    Each `yield` asks for a property. A unit with a running daemon needs only the first.
+    """
+    sub_state = yield unit, "SubState"
+    if sub_state == "running":
         return Result("active", (unit,))
-    if detail == "dead":  # also any name that systemd cannot load
+    if sub_state == "dead":  # also any name that systemd cannot load
         load_state = yield unit, "LoadState"
         return Result("inactive" if load_state == "loaded" else load_state)
-    if detail == "active" and unit.endswith(".target"):
+    if sub_state == "active" and unit.endswith(".target"):
         result = yield from _examine_parts(unit, had_daemon)
         return Result("active") if result.state == UNKNOWN else result
-    if detail != "exited":
+    if sub_state != "exited":
         return Result((yield unit, "ActiveState"))
+    # The unit is active, but its main process has exited.
     if (yield unit, "Type") in _DAEMON_TYPES:
         return Result(ENDED if had_daemon(unit) else UNKNOWN)
     if (yield from is_umbrella(unit)):
@@ -69,20 +73,26 @@ def is_unwatchable(unit: str) -> Generator[Question, str, bool]:
 
 
 def is_umbrella(unit: str) -> Generator[Question, str, bool]:
-    """Return whether a service does nothing by itself."""
-    programs = re.findall(r"\bpath=(\S+)", (yield unit, "ExecStart"))
-    return [os.path.basename(program) for program in programs] == ["true"] and not (yield unit, "ExecStop")
+    """Return whether a service does nothing by itself: it starts only `true`, and has no command to stop."""
+    paths = re.findall(r"\bpath=(\S+)", (yield unit, "ExecStart"))
+    if [os.path.basename(path) for path in paths] != ["true"]:
+        return False
+    return not (yield unit, "ExecStop")
 
 
 def list_parts(unit: str) -> Generator[Question, str, list[str]]:
     """Return the units that stop with this one, and that it starts or that are instances of its template."""
     members = (yield unit, "ConsistsOf").split()
     started = (yield unit, "Wants").split() + (yield unit, "Requires").split()
-    return sorted(each for each in members if each in started or each.startswith(f"{unit.rpartition('.')[0]}@"))
+    instance_prefix = unit.rpartition(".")[0] + "@"
+    return sorted(member for member in members if member in started or member.startswith(instance_prefix))
 
 
 def _examine_parts(unit: str, had_daemon: Callable[[str], bool]) -> Generator[Question, str, Result]:
-    """An umbrella runs while one of its parts does, and none has crashed. An operator may well stop one of several."""
+    """Return the state of an umbrella: it runs while one of its parts does, and none has crashed.
+
+    A stopped part is no failure, because an operator may well stop one of several.
+    """
     states = {}
     for part in (yield from list_parts(unit)):
         states[part] = yield part, "ActiveState"

@@ -20,6 +20,9 @@ if TYPE_CHECKING:
     from .daemons import Question
 
 _T = TypeVar("_T")
+_STATE, _START_TICKS = 0, 19
+"""Positions in /proc/PID/stat, counted from the field after the program's name."""
+_DEAD_STATES = ("Z", "X")
 
 
 class SeenDaemons:
@@ -29,7 +32,7 @@ class SeenDaemons:
         self._folder = os.path.dirname(path)
 
     def has(self, unit: str) -> bool:
-        """Return whether the unit is among them."""
+        """Return whether the unit has had a daemon."""
         return bool(self._folder) and os.path.exists(f"{self._folder}/daemon-{unit}")
 
     def add(self, unit: str) -> None:
@@ -67,11 +70,11 @@ def list_processes(unit: str) -> dict[int, float]:
 
     The kernel is asked, because an older systemd forgets the group of a unit that it calls stopped.
     """
-    member = re.compile(rf"^\d+:(name=systemd)?:(/[^/\n]+\.slice)+/{re.escape(unit)}(/|$)", re.MULTILINE)
+    cgroup_line = re.compile(rf"^\d+:(name=systemd)?:(/[^/\n]+\.slice)+/{re.escape(unit)}(/|$)", re.MULTILINE)
     processes = {}
     for pid in filter(str.isdigit, os.listdir("/proc")):
-        if member.search(read_text(f"/proc/{pid}/cgroup")):
+        if cgroup_line.search(read_text(f"/proc/{pid}/cgroup")):
             fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
-            if fields and fields[0] not in "ZX":
-                processes[int(pid)] = int(fields[19]) / os.sysconf("SC_CLK_TCK")
+            if fields and fields[_STATE] not in _DEAD_STATES:
+                processes[int(pid)] = int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
     return processes

@@ -54,29 +54,29 @@ def start_units(units: Sequence[str], permits: str) -> str:
 
 
 def _has_ended(unit: str, permits: str) -> bool:
+    """Return whether systemd calls a unit active although its daemon has ended."""
     return ask_systemctl(daemons.examine(unit, SeenDaemons(permits).has)).state == daemons.ENDED
 
 
 def stop_units(units: Sequence[str], permits: str, *, were_serving: bool = False) -> str:
-    """Stop each unit before the one that precedes it. systemd kills one that exceeds its TimeoutStopSec.
+    """Stop the units in reverse order. systemd kills one that exceeds its TimeoutStopSec.
 
-    were_serving: the units have worked until now, so it needs a sign of their end, not one of their life.
+    were_serving: the units have worked until now, so in doubt they count as still running.
     """
     for unit in units:
         Path(permits, unit).unlink(missing_ok=True)
     failures = []
     for family in reversed(_confine(units, permits).values()):
-        before = {member: list_processes(member) for member in family}
+        processes = {member: list_processes(member) for member in family}
         result = _systemctl("stop", "--", *family)
         for member in family:
             shown = show_unit(member)
+            had_daemon = bool(processes[member]) or SeenDaemons(permits).has(member)
             if shown["ActiveState"] not in ("inactive", "failed", ""):
                 failures.append(f"{member} did not stop: {_summarise(result) or 'it is ' + shown['ActiveState']}")
-            elif left := _wait_for_daemon(member, shown, before[member], was_serving=were_serving):
-                failures.append(f"{member} did not stop: its process {min(left)} still runs")
-            elif (
-                were_serving and _has_failed_command(shown) and not (before[member] or SeenDaemons(permits).has(member))
-            ):
+            elif survivors := _wait_for_daemon(member, shown, processes[member], was_serving=were_serving):
+                failures.append(f"{member} did not stop: its process {min(survivors)} still runs")
+            elif were_serving and not had_daemon and _has_failed_command(shown):
                 failures.append(f"{member} did not stop: undo its work, and run `systemctl reset-failed {member}`")
     return "; ".join(failures)
 
@@ -89,31 +89,38 @@ def _has_failed_command(shown: Mapping[str, str]) -> bool:
 def _wait_for_daemon(
     unit: str, shown: Mapping[str, str], before: Mapping[int, float], *, was_serving: bool
 ) -> set[int]:
-    """Return the processes by which a service still runs, although systemd has finished with it.
+    """Wait up to EXIT_TIME for the daemon of a stopped service to exit, and return its pids that still run.
 
-    KillMode=process, which every init script has, spares the daemon's sessions and helpers on purpose.
+    shown: the unit's properties. before: its pids before the stop, with their start times. Not all of them need be
+    the daemon: KillMode=process, which every init script has, spares its sessions and helpers on purpose.
     """
     if not before or not unit.endswith(".service"):
         return set()
-    main = 0 if shown["Type"] == "oneshot" else int(shown["ExecMainPID"] or 0)
-    is_guess = False
     if shown["KillMode"] not in ("process", "none"):
-        daemon = set(before)
-    elif main:
-        daemon = {main}
-    elif shown["ActiveState"] == "failed":
+        return _wait_for_exit(unit, shown, set(before))
+    main_pid = 0 if shown["Type"] == "oneshot" else int(shown["ExecMainPID"] or 0)
+    if main_pid:
+        return _wait_for_exit(unit, shown, {main_pid})
+    if shown["ActiveState"] == "failed":
         return set(list_processes(unit))
-    else:
-        detached_at = _read_time(shown, "ActiveEnter") + FORK_TIME
-        daemon, is_guess = {pid for pid, began_at in before.items() if began_at <= detached_at}, True
+    # systemd knows no main process, so the daemon is among those that began with the unit.
+    detached_at = _read_time(shown, "ActiveEnter") + FORK_TIME
+    candidates = {pid for pid, began_at in before.items() if began_at <= detached_at}
+    survivors = _wait_for_exit(unit, shown, candidates)
+    may_be_helpers = survivors != candidates or not was_serving
+    return set() if may_be_helpers else survivors
+
+
+def _wait_for_exit(unit: str, shown: Mapping[str, str], pids: set[int]) -> set[int]:
+    """Return those of `pids` that are still in the unit EXIT_TIME after its stop."""
     deadline = min(_read_time(shown, "InactiveEnter"), time.monotonic()) + EXIT_TIME
-    while (left := daemon.intersection(list_processes(unit))) and time.monotonic() < deadline:
+    while (survivors := pids.intersection(list_processes(unit))) and time.monotonic() < deadline:
         time.sleep(0.05)
-    may_be_helpers = is_guess and (left != daemon or not was_serving)
-    return set() if may_be_helpers else left
+    return survivors
 
 
 def _read_time(shown: Mapping[str, str], event: str) -> float:
+    """Return the time of an event in a unit's life, in monotonic seconds."""
     return int(shown[f"{event}TimestampMonotonic"] or 0) / 1e6
 
 
@@ -167,10 +174,10 @@ def _confine(units: Sequence[str], permits: str) -> dict[str, list[str]]:
 
 
 def _write_drop_in(unit: str, permit: str, instances: Sequence[str]) -> bool:
-    """Return whether the file has changed."""
+    """Make a unit depend on its permit and on these instances. Return whether the drop-in has changed."""
     path = f"{UNIT_FOLDER}/{unit}.d/{DROP_IN}"
     text = "# Written by lvs-agent for `run`: this unit starts only on the host that has the VIP.\n"
-    text += f"[Unit]\nConditionPathExists={permit}\n" + "".join(f"BindsTo={each}\n" for each in instances)
+    text += f"[Unit]\nConditionPathExists={permit}\n" + "".join(f"BindsTo={instance}\n" for instance in instances)
     if read_text(path) == text.strip():
         return False
     os.makedirs(os.path.dirname(path), 0o755, exist_ok=True)
@@ -183,4 +190,5 @@ def _systemctl(*words: str) -> ProgramResult:
 
 
 def _summarise(result: ProgramResult) -> str:
+    """Return the first line of a failed command's error, or '' if it has succeeded."""
     return result.stderr.strip().partition("\n")[0].rstrip(".") if result.status else ""

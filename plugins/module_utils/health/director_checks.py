@@ -106,15 +106,15 @@ def check_service_addresses(expected: Requirements, links: dict[str, Link], loca
 
 
 def list_inherited(expected: Requirements, facts: Facts, words: Collection[str]) -> list[str]:
-    """Return `DirectorReport.inherited`. words: those of the present file."""
+    """Return the causes of the missing prerequisites that the present file names too. words: all words of that file."""
     named = expected.copy()
     for kind in ("interfaces", "sources", "units"):
         named[kind] = {name: keyword for name, keyword in expected[kind].items() if name in words}
     units = tuple(unit for unit in facts.missing_units if unit in named["units"])
     unwatched = tuple(unit for unit in facts.unwatched_units if unit in words or unit.removesuffix(".service") in words)
     # Without its kernel modules or nft, no play can apply a file.
-    known = facts._replace(missing_units=units, unwatched_units=unwatched, missing_modules=[], has_nft=True)
-    return [finding.cause for finding in _check_prerequisites({**named, "conntrack_sync": False}, known)]
+    inherited_facts = facts._replace(missing_units=units, unwatched_units=unwatched, missing_modules=[], has_nft=True)
+    return [finding.cause for finding in _check_prerequisites({**named, "conntrack_sync": False}, inherited_facts)]
 
 
 def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Finding]:
@@ -158,6 +158,7 @@ def _check_prerequisites(expected: Requirements, facts: Facts) -> Iterator[Findi
 
 
 def _check_conntrack_sync(facts: Facts) -> Iterator[Finding]:
+    """Yield a finding for each thing that conntrack_sync needs and the host lacks."""
     if not facts.has_nft:
         yield make_finding("nft-missing", "", "conntrack_sync needs the program nft")
     if not facts.has_conntrackd:

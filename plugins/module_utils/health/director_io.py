@@ -14,7 +14,7 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Container, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from .. import network
 from ..director_files import file_io
@@ -137,19 +137,20 @@ def examine_director(expected: Requirements, options: Options) -> tuple[dict[str
         "agent_view": agent_view.read_view(status, is_outdated=options.wait),
         "inherited": director_checks.list_inherited(expected, facts, present_words),
         "unsafe_scripts": list(scripts_io.check_root_scripts(expected, present_words)),
-        "nft": "present" if facts.has_nft else "unavailable" if _has_install_failed() else "missing",
+        "nft": "present" if facts.has_nft else _describe_missing_nft(),
         "conntrackd": "present" if facts.has_conntrackd else "missing",
         "new_servers": new_servers,
         "findings": findings,
     }
 
 
-def _has_install_failed() -> bool:
-    """Return whether the role has lately failed to install nftables."""
+def _describe_missing_nft() -> Literal["missing", "unavailable"]:
+    """Return "unavailable" if the role has lately failed to install nftables."""
     try:
-        return time.time() - os.stat(NO_NFTABLES_MARKER).st_mtime < INSTALL_PAUSE
+        age = time.time() - os.stat(NO_NFTABLES_MARKER).st_mtime
     except OSError:
-        return False
+        return "missing"
+    return "unavailable" if age < INSTALL_PAUSE else "missing"
 
 
 def find_engine() -> str:
@@ -325,16 +326,17 @@ def _read_weights(expected: Requirements) -> dict[str, dict[str, int]]:
 
 
 def _count_connections(expected: Requirements) -> dict[str, dict[str, int]]:
+    """Return the active connections in the kernel's table, by service and server."""
     return {
-        name: {format_endpoint(one["address"], one["port"]): one["active_connections"] for one in servers}
+        name: {format_endpoint(row["address"], row["port"]): row["active_connections"] for row in servers}
         for name, servers in facts_io.read_table(expected).items()
     }
 
 
 def _count_sockets(services: Container[str]) -> dict[str, int]:
-    """Count by address. A director that is also a real server has sockets that its services count already."""
-    own = (end for end in host_io.read_established() if f"TCP {format_endpoint(*end)}" not in services)
-    return dict(Counter(address for address, _port in own))
+    """Count the host's own TCP connections by local address, without those that it has as a server of `services`."""
+    ends = host_io.read_established()
+    return dict(Counter(address for address, port in ends if f"TCP {format_endpoint(address, port)}" not in services))
 
 
 def _count_other_holders(neighbours: Neighbours, links: dict[str, Link], peers: list[str]) -> dict[str, int]:

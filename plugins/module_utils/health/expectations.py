@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ..conf import model
@@ -38,7 +38,10 @@ _INTERPRETER = re.compile(r"(.*/)?(env|(ba|da|k|z)?sh|python|perl|ruby|php|node)
 def derive(document: model.Document) -> Requirements:
     """The expectations of one director."""
     settings = effective.global_defs(document)
-    routes = [*document.static_routes, *(route for one in document.vrrp_instances for route in one.virtual_routes)]
+    routes = [
+        *document.static_routes,
+        *(route for instance in document.vrrp_instances for route in instance.virtual_routes),
+    ]
     root_scripts = list(_list_root_scripts(document)) if settings.enable_script_security else []
     return {
         "routers": [_derive_router(document, instance) for instance in document.vrrp_instances],
@@ -60,7 +63,7 @@ def derive(document: model.Document) -> Requirements:
         "gateways": [_normalise(route.via) for route in routes if route.via],
         "routed": settings.announce_table is not None,
         "needs_clock": any(
-            one.auth_hmac and one.auth_hmac.anti_replay != "monotonic" for one in document.vrrp_instances
+            instance.auth_hmac and instance.auth_hmac.anti_replay != "monotonic" for instance in document.vrrp_instances
         ),
         "namespace": document.net_namespace or document.net_namespace_ipvs or "",
         "is_linked": bool(settings.peers),
@@ -106,14 +109,20 @@ def _derive_router(document: model.Document, instance: model.VrrpInstance) -> Ro
 
 
 def is_ambiguous(document: model.Document, block: model.VrrpTrackCheck) -> bool:
-    """Whether a guessed port has several floating IPs of one family. Some may be meant for other applications."""
+    """Return whether a tracked check guesses its clients' port, and has several floating IPs of one address family.
+
+    Some of them may be meant for other applications, so the port cannot be expected on all.
+    """
     if not block.client_port_guessed or (block.probe and block.probe.port):
         return False
-    instances = [one for one in document.vrrp_instances if any(line.name == block.name for line in one.track_check)]
-    vips = {_normalise(item.address) for one in instances for item in one.virtual_ipaddress}
-    vips -= {_normalise(server.address) for server in document.virtual_servers if server.address}
-    families = [":" in vip for vip in vips if not vip.startswith("fe80:")]
-    return len(families) > len(set(families))
+    vips: set[str] = set()
+    for instance in document.vrrp_instances:
+        if any(line.name == block.name for line in instance.track_check):
+            vips.update(_normalise(item.address) for item in instance.virtual_ipaddress)
+    balanced = {_normalise(server.address) for server in document.virtual_servers if server.address}
+    floating = [vip for vip in vips - balanced if not vip.startswith("fe80:")]
+    ipv6_count = sum(":" in vip for vip in floating)
+    return ipv6_count > 1 or len(floating) - ipv6_count > 1
 
 
 def _list_trackers(document: model.Document, instance: model.VrrpInstance) -> Iterator[str]:
@@ -177,19 +186,26 @@ def _derive_services(document: model.Document, server: model.VirtualServer) -> I
 
 
 def _list_root_scripts(document: model.Document) -> Iterator[tuple[str, bool]]:
-    """Yield each program that root runs, or passes to an interpreter, and whether script_user is the reason."""
+    """Yield each file that root runs, and whether that is only because of the global script_user."""
     settings = effective.global_defs(document)
-    for block, _word, script in scripts(document):
+    for block, _keyword, script in scripts(document):
         if script is None or not script.argv:
             continue
         account = script if script.user else owner(settings, block)
-        if account is None or {account.user, account.group}.isdisjoint(("root", "0")):
+        if account is not None and {account.user, account.group} & {"root", "0"}:
+            for path in _list_programs(script.argv):
+                yield path, account is settings.script_user
+
+
+def _list_programs(argv: Sequence[str]) -> Iterator[str]:
+    """Yield the program of a command. Of `env sh -e /a.sh`, and other interpreters, also yield the script's path."""
+    for word in argv:
+        if word.startswith("-"):
             continue
-        for word in (word for word in script.argv if not word.startswith("-")):
-            if word == script.argv[0] or re.fullmatch(r"/\S+", word):
-                yield word, account is settings.script_user
-            if not _INTERPRETER.fullmatch(word):
-                break
+        if word == argv[0] or re.fullmatch(r"/\S+", word):
+            yield word
+        if not _INTERPRETER.fullmatch(word):
+            return
 
 
 def _list_ranges(document: model.Document) -> Iterator[tuple[str, str, int]]:
@@ -216,10 +232,12 @@ def _describe_address_hash(server: model.VirtualServer) -> list[object]:
     """Return all that decides which server an address gets. It is empty unless the scheduler hashes only addresses."""
     if server.lvs_sched not in ("sh", "mh") or server.sh_port or server.mh_port:
         return []
-    return [server.lvs_sched, *([real.address, effective.weight(server, real)] for real in server.real_servers)]
+    weighted_servers = [[real.address, effective.weight(server, real)] for real in server.real_servers]
+    return [server.lvs_sched, *weighted_servers]
 
 
 def _list_weights(server: model.VirtualServer) -> list[int]:
+    """Return the weights of the servers that one client can reach in turn, or [] if all its requests may go to one."""
     prefers_one = server.lvs_sched in ("fo", "ovf", "dh", "lblc", "lblcr")
     if _describe_address_hash(server) or prefers_one or effective.persistence_timeout(server):
         return []
@@ -313,8 +331,11 @@ def _list_sources(document: model.Document) -> dict[str, str]:
 
 
 def _list_modules(document: model.Document) -> list[str]:
+    """Return the kernel modules that a file needs."""
     schedulers = {f"ip_vs_{server.lvs_sched or 'wlc'}" for server in document.virtual_servers}
-    engines = {f"ip_vs_pe_{one.persistence_engine}" for one in document.virtual_servers if one.persistence_engine}
+    engines = {
+        f"ip_vs_pe_{server.persistence_engine}" for server in document.virtual_servers if server.persistence_engine
+    }
     of_services = ["ip_vs", *sorted(schedulers | engines)] if schedulers else []
     return [*of_services, CONNTRACKD_MODULE] if effective.global_defs(document).conntrack_sync else of_services
 

@@ -98,6 +98,7 @@ def read_established() -> list[tuple[str, int]]:
 
 
 def _read_sockets(protocol: str, wanted_state: str) -> list[tuple[str, int]]:
+    """Return the local address and port of each socket in this state. /proc has addresses as words in host order."""
     sockets = []
     for name in (protocol, f"{protocol}6"):
         for line in read_text(f"/proc/net/{name}").splitlines()[1:]:

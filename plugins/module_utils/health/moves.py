@@ -14,13 +14,13 @@ if TYPE_CHECKING:
 
 
 def read_moves(status: Status | None) -> Moves:
-    """Return that part of the status. An agent without a peer link finishes nothing."""
+    """Return what the status says of connections after moves of VIPs. Without a peer link, all of it is empty."""
     peers = status.get("peers") if status else None
     return (peers.get("moves") if peers else None) or {"finishing": {}, "reset": {}, "passing": {}, "obstacle": ""}
 
 
 def count_takeovers(status: Status | None) -> dict[str, int]:
-    """Return how often the agent has become the master of each VIP. A play also asks one that it finds too old."""
+    """Return how often the agent has become the master of each VIP. The status of an old agent may lack keys."""
     vrrp = status.get("vrrp") if status else None
     return {
         address.partition("/")[0]: instance.get("counters", {}).get("became_master", 0)

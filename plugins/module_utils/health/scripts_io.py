@@ -19,20 +19,21 @@ if TYPE_CHECKING:
     from .records import Requirements
 
 
-def check_root_scripts(expected: Requirements, words: Collection[str]) -> Iterator[Finding]:
-    """Yield a finding for each script that another user can change. words: those of the present file.
+def check_root_scripts(expected: Requirements, present_words: Collection[str]) -> Iterator[Finding]:
+    """Yield a finding for each script of root that another user can change, or that root would take over.
 
-    It is a warning if that file has the same fault, so that the change makes nothing worse.
+    present_words: all words of the director's present file. If that file has the same fault, the change makes
+    nothing worse, and the finding is only a warning.
     """
-    was_secure = "enable_script_security" in words
+    was_secure = "enable_script_security" in present_words
     for script in expected["root_scripts"]:
         path = os.path.join("/", script) if "/" in script else host_io.find_program(script)
         if path and os.path.exists(path) and (reason := insecure(path)):
             finding = make_finding("unsafe-script", "", f"root would run {script}, but {reason}")
-            yield lower_to_warning(finding) if was_secure and script in words else finding
-    had_no_user = not was_secure and "script_user" not in words
+            yield lower_to_warning(finding) if was_secure and script in present_words else finding
+    ran_as_default_user = not was_secure and "script_user" not in present_words
     for script in expected["defaults_to_root"]:
-        if had_no_user and script in words and _has_default_user():
+        if ran_as_default_user and script in present_words and _has_default_user():
             cause = f"{script} runs as the user {DEFAULT_USER} now, and would run as root"
             yield make_finding("unsafe-script", "", cause, f"write `script_user: {DEFAULT_USER}` in global_defs")
 

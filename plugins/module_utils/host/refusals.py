@@ -91,7 +91,10 @@ def list_commands(table: str, ports: Iterable[Port], place: Place) -> tuple[str,
 
 
 def _attach_chains(table: str, place: Place) -> list[str]:
-    """Return the empty chains. Every packet of the host passes their hooks, so only SYNs and resets get further."""
+    """Return the commands that add the empty chains of a place, and a base chain for each hook that jumps to them.
+
+    Every packet of the host passes these hooks, so only SYNs and resets take the jump.
+    """
     hooks = {chain: hook for chain, hook in place._asdict().items() if hook}
     commands = [
         f"add chain {table} {hook.split()[0]} {{ type filter hook {hook}; policy accept; }}"
@@ -104,22 +107,32 @@ def _attach_chains(table: str, place: Place) -> list[str]:
 
 
 def _follow_ports(table: str, family: str) -> list[str]:
-    """Return the sets of the ports' states and of the waiting clients, and the rules that keep them."""
-    key, client = f"{family} saddr . tcp sport", f"{family} daddr . tcp dport"
+    """Return the sets of the ports' states and of the waiting clients, and the rules that keep them.
+
+    The rules see the server's packets, so the port is their source, and the client their destination.
+    """
+    port, client = f"{family} saddr . tcp sport", f"{family} daddr . tcp dport"
+    timeouts = {
+        "open": _OPEN_FOR,  # ports that have accepted a connection
+        "silent": _SILENT_FOR,  # ports whose refusals are dropped
+        "closing": _CLOSING_FOR,  # ports that have only just fallen silent
+        "refusing": _REFUSING_FOR,  # ports whose refusals are a firewall's
+        "waiting": _REFUSING_FOR,  # clients whose refusal was dropped
+        "patient": _PATIENT_FOR,  # clients that may be kept waiting
+        "admitted": _CLOSING_FOR,  # waiting clients whose SYN has just passed the firewall
+    }
     options = f"type {_FAMILIES[family]} . inet_service; size 65535; flags dynamic, timeout;"
-    timeouts = {"open": _OPEN_FOR, "silent": _SILENT_FOR, "closing": _CLOSING_FOR}
-    timeouts.update(refusing=_REFUSING_FOR, waiting=_REFUSING_FOR, patient=_PATIENT_FOR, admitted=_CLOSING_FOR)
     opened, silent, closing, refusing, waiting, patient, admitted = (f"@{family}_{state}" for state in timeouts)
-    fall_silent = f"delete {opened} {{ {key} }} update {closing} {{ {key} }} update {silent} {{ {key} }}"
-    go_on_refusing = f"update {refusing} {{ {key} }} return"
-    is_rejected = f"{key} {opened} {client} {waiting} {client} != {admitted}"
-    is_withheld = f'{_REFUSAL} oifname != "lo" {key} {silent}'
+    fall_silent = f"delete {opened} {{ {port} }} update {closing} {{ {port} }} update {silent} {{ {port} }}"
+    go_on_refusing = f"update {refusing} {{ {port} }} return"
+    is_from_firewall = f"{port} {opened} {client} {waiting} {client} != {admitted}"
+    is_withheld = f'{_REFUSAL} oifname != "lo" {port} {silent}'
     return [
         *(f"add set {table} {family}_{state} {{ {options} timeout {time}; }}" for state, time in timeouts.items()),
-        f"add rule {table} observe {_REFUSAL} {key} {refusing} {go_on_refusing}",
-        f"add rule {table} observe {_REFUSAL} {is_rejected} {go_on_refusing}",
-        f"add rule {table} observe {_REFUSAL} {key} {opened} {fall_silent}",
-        f"add rule {table} observe {key} {silent} {_ACCEPTANCE} {key} != {closing} delete {silent} {{ {key} }}",
+        f"add rule {table} observe {_REFUSAL} {port} {refusing} {go_on_refusing}",
+        f"add rule {table} observe {_REFUSAL} {is_from_firewall} {go_on_refusing}",
+        f"add rule {table} observe {_REFUSAL} {port} {opened} {fall_silent}",
+        f"add rule {table} observe {port} {silent} {_ACCEPTANCE} {port} != {closing} delete {silent} {{ {port} }}",
         f"add rule {table} withhold {is_withheld} {client} != {waiting} update {patient} {{ {client} }}",
         f"add rule {table} withhold {is_withheld} {client} {patient} update {waiting} {{ {client} }} counter drop",
     ]
