@@ -37,6 +37,31 @@ if TYPE_CHECKING:
 
 def drain(kind: str, arguments: list[str]) -> int:
     """Run drain or undrain; exit status 2 if it was refused, 1 if the master lacks it or --wait left connections."""
+    options = _make_parser(kind).parse_args(arguments)
+    if options.server is None:
+        answer, targets = send_request({"command": "drains"}, options.socket), None
+    else:
+        limits = _read_limits(options) if kind == "drain" else {}
+        request = sign_request({"command": kind, **limits}, options)
+        answer, targets = send_server_request(request, options.server, options.socket)
+    answer = require_success(answer)
+    wait_time = options.wait if kind == "drain" else 0.0
+    deadline = time.monotonic() + wait_time
+    while time.monotonic() < deadline and _count_remaining(answer, targets):
+        try:
+            time.sleep(min(0.5, max(0.0, deadline - time.monotonic())))
+        except KeyboardInterrupt:
+            print("lvs-agent: the server stays drained; to end the drain, run lvs-agent undrain", file=sys.stderr)
+            raise
+        answer = require_answer(send_request({"command": "drains"}, options.socket))
+    for row in answer["drains"]:
+        print(printable(f"{_format_drain(row)}  {_describe_asker(row)}".rstrip()))
+    if targets and report_lost_master(options.socket, targets):
+        return LEFT
+    return LEFT if wait_time and _count_remaining(answer, targets) else DONE
+
+
+def _make_parser(kind: str) -> argparse.ArgumentParser:
     text = {
         "drain": "Send a real server no new connections; existing ones continue. Without SERVER, list drained ones.",
         "undrain": "Send a drained server new connections again.",
@@ -75,29 +100,11 @@ def drain(kind: str, arguments: list[str]) -> int:
             help="move its sticky clients with their next connection (default: they stay until the end of --wait, or"
             " else until they leave, for at most a week)",
         )
-    options = p.parse_args(arguments)
-    if options.server is None:
-        answer, targets = send_request({"command": "drains"}, options.socket), None
-    else:
-        request = sign_request({"command": kind, **(_read_limits(options) if kind == "drain" else {})}, options)
-        answer, targets = send_server_request(request, options.server, options.socket)
-    answer = require_success(answer)
-    ends = time.monotonic() + getattr(options, "wait", 0.0)
-    while time.monotonic() < ends and _count_remaining(answer, targets):
-        try:
-            time.sleep(min(0.5, max(0.0, ends - time.monotonic())))
-        except KeyboardInterrupt:
-            print("lvs-agent: the server stays drained; to end the drain, run lvs-agent undrain", file=sys.stderr)
-            raise
-        answer = require_answer(send_request({"command": "drains"}, options.socket))
-    for row in answer["drains"]:
-        print(printable(f"{_row(row)}  {_describe_asker(row)}".rstrip()))
-    if targets and report_lost_master(options.socket, targets):
-        return LEFT
-    return LEFT if getattr(options, "wait", 0.0) and _count_remaining(answer, targets) else DONE
+    return p
 
 
 def _read_limits(options: argparse.Namespace) -> dict[str, object]:
+    """Return the keys of a request for a drain. Sticky clients stay until the end of --wait, or as long as possible."""
     from ..control.client import MAX_SECONDS  # noqa: PLC0415 - status does not need it
 
     sticky = None if options.move_sticky else min(max(options.wait or MAX_SECONDS, 1.0), MAX_SECONDS)
@@ -105,6 +112,7 @@ def _read_limits(options: argparse.Namespace) -> dict[str, object]:
 
 
 def _describe_asker(row: Drain) -> str:
+    """Return the server's name, and who has drained it, as far as they are known."""
     asker, name = signature.describe(row), row.get("label", "")
     return f"{name} drained {asker}".lstrip() if asker else name
 
@@ -116,7 +124,7 @@ def _count_remaining(answer: Mapping[str, Any], targets: list[Target] | None) ->
     return sum((row["connections"] or 0) + row.get("sessions", 0) for row in matching)
 
 
-def _row(row: Drain) -> str:
+def _format_drain(row: Drain) -> str:
     if "maintenance" in row:
         return f"{row['server']}  drained by a file in {row['maintenance']}"
     if row.get("deferred"):

@@ -82,7 +82,7 @@ def find_running_file(path: str = "") -> tuple[str, str | None]:
 def send_request(request: Mapping[str, object], path: str, timeout: float = 10.0) -> dict[str, Any] | None:
     """Send a request and return the answer, printing its error. Without an answer print why and return None."""
     answer: dict[str, Any] | None = signature.send_to_any_version(
-        lambda each: _try_request(unix.ask, each, path, timeout), request
+        lambda attempt: _try_request(unix.ask, attempt, path, timeout), request
     )
     if answer is not None and not answer.get("ok") and "error" in answer:
         print(f"lvs-agent: {answer['error']}", file=sys.stderr)

@@ -56,16 +56,16 @@ def read(path: str, text: str, director: str | None) -> Config:
 def read_adopted(text: str, director: str) -> str:
     """The keepalived.conf that `adopt` has put into director_config, with its included files. Raises ValueError."""
     try:
-        node = _find_variable(yaml.compose(text, yaml.SafeLoader) or yaml.MappingNode("", []))[1]
+        _name, node = _find_variable(yaml.compose(text, yaml.SafeLoader) or yaml.MappingNode("", []))
         value = yaml.BaseLoader("").construct_document(node)  # it takes a text with any tag
     except (yaml.YAMLError, RecursionError) as error:  # its text quotes the line, which may have a password
         mark = getattr(error, "problem_mark", None)
-        raise ValueError(f"invalid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
+        raise ValueError(f"invalid YAML in line {mark.line + 1}" if mark else "invalid YAML") from None
     if isinstance(value, dict) and includes.has_includes(value):
         return includes.text_of(includes.join(value, director))
     if not isinstance(value, str) or (node.tag != "!unsafe" and _find_need_for_ansible(node, "")):
         raise ValueError("director_config is not a plain keepalived.conf; convert the file that the director has")
-    return "\n" * (node.start_mark.line + 1) + value
+    return "\n" * (node.start_mark.line + 1) + value  # so that findings have the line numbers of the YAML file
 
 
 def _refuse(path: str, reason: str) -> Config:

@@ -22,8 +22,8 @@ if TYPE_CHECKING:
 def list_problems(config: Config) -> list[Finding]:
     """Report the files that differ from what runs, unless a play is just changing them."""
     loaded = {key.removeprefix(FILE): digest for key, digest in config.inputs.items() if key.startswith(FILE)}
-    added = {path: "" for pattern in config.patterns for path in sorted(glob.glob(pattern))}
-    edited = [path for path, digest in {**added, **loaded}.items() if _is_edited(path, digest)]
+    included = [path for pattern in config.patterns for path in sorted(glob.glob(pattern))]
+    edited = [path for path in dict.fromkeys([*included, *loaded]) if _is_edited(path, loaded.get(path, ""))]
     if not edited or _is_play_changing():
         return []
     if not os.path.exists(config.file):
@@ -33,7 +33,7 @@ def list_problems(config: Config) -> list[Finding]:
 
 
 def _is_edited(path: str, digest: str) -> bool:
-    """Return whether a path has another content than this one. A pipe is not read, because that would block."""
+    """Return whether a file's content no longer has this digest. A pipe is not read, because that would block."""
     is_special = os.path.exists(path) and not os.path.isfile(path)
     return not is_special and answer(f"{FILE}{path}") != digest
 

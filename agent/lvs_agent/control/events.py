@@ -53,9 +53,9 @@ class Event:
 
     def add_signature(self, signature: Signature) -> Event:
         """Return an equal event that also says who has asked for it, and why."""
-        user, reason, _time = signature
         suffix = signature.format_suffix()
-        names = tuple((key, text) for key, text in (("user", user), ("reason", reason)) if text)
+        texts = {"user": signature.user, "reason": signature.reason}
+        names = [(key, text) for key, text in texts.items() if text]
         return replace(self, line=self.line + suffix.replace("%", "%%"), names=(*self.names, *names), signed=suffix)
 
 

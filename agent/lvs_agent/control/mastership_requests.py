@@ -53,12 +53,11 @@ class RequestsFile:
         self.error = ""
         """Why the standbys on disk are not the present ones."""
         unsaved = self._unsaved.read()
-        stored, self.signatures = (self._disk.read() if unsaved is None and self._disk else unsaved) or _Standbys(
-            {}, {}
-        )
+        standbys = self._disk.read() if unsaved is None and self._disk else unsaved
+        stored, self.signatures = standbys or _Standbys({}, {})
         requests = {**stored, **(self._limited.read() or {})}  # the monotonic clock is the more reliable one
         now = time.monotonic()
-        self.requests: MastershipRequests = {name: request for name, request in requests.items() if request[1] > now}
+        self.requests: MastershipRequests = {name: (kind, end) for name, (kind, end) in requests.items() if end > now}
         damaged = [file for file in (self._limited, self._unsaved, self._disk) if file and file.damage]
         for file in damaged:
             log.error("%s", file.describe_damage())
@@ -95,11 +94,12 @@ class RequestsFile:
             yield make_finding("state-not-saved", "standby", self.error)
 
     def _store_requests(self) -> None:
-        limited = {name: list(request) for name, request in self.requests.items() if math.isfinite(request[1])}
+        limited = {name: [kind, end] for name, (kind, end) in self.requests.items() if math.isfinite(end)}
         with contextlib.suppress(OSError):  # it is a problem, and is tried again
             self._limited.write(limited or None)
 
     def _store_standbys(self) -> None:
+        """Write the standbys to the disk. If that fails, set `error`, and write them next to the socket."""
         if self._disk is None:
             return
         standbys = _select_standbys(self.requests)
@@ -129,7 +129,7 @@ def _load_requests(document: Any) -> MastershipRequests:
 
 
 def _dump_standbys(standbys: Mapping[str, float], signatures: Mapping[str, signature.Signature]) -> dict[str, object]:
-    """`seconds` count from `written`, which is a time of the wall clock. None: no time limit."""
+    """Return the document for the disk. `seconds` count from the wall clock's time `written`; None is no limit."""
     now = time.monotonic()
     seconds = {name: until - now if math.isfinite(until) else None for name, until in standbys.items()}
     signed = {name: list(signatures[name]) for name in standbys if name in signatures}
@@ -137,7 +137,10 @@ def _dump_standbys(standbys: Mapping[str, float], signatures: Mapping[str, signa
 
 
 def _load_standbys(document: Any) -> _Standbys:
-    """A clock that is behind at boot, as on a host without a battery, does not make a standby longer than asked."""
+    """Read the document of _dump_standbys, with the ends in monotonic time.
+
+    A clock that is behind at boot, as on a host without a battery, does not make a standby longer than asked.
+    """
     written = time.monotonic() - max(0.0, time.time() - float(document["written"]))
     requests = {
         str(name): ("standby", math.inf if seconds is None else written + float(seconds))

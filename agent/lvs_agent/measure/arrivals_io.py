@@ -27,7 +27,8 @@ def list_arrivals(vip: str) -> set[packets.Flow]:
     with contextlib.suppress(OSError), socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, protocol) as tap:
         for _packet in range(MAX_PACKETS):
             remaining = deadline - time.monotonic()
-            if remaining <= 0 or not select.select([tap], [], [], remaining)[0]:
+            readable, _writable, _failed = select.select([tap], [], [], max(0.0, remaining))
+            if remaining <= 0 or not readable:
                 break
             packet = packets.decode(tap.recv(_HEADERS_SIZE))
             if packet is not None and packet.flow.protocol == packets.TCP and packet.flow.destination == address.packed:

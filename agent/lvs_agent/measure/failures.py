@@ -114,9 +114,9 @@ def describe_server_failure(
 
 
 def add_failing_server(failure: FailedRequests, measurement: Measurement) -> FailedRequests:
-    """Name the server that also fails the master's own request, while others serve it. The facts stay."""
-    others = measurement["sent"] - measurement["served"] - 1
-    more = f", and {others} more failed" if others else ""
+    """Return the failure with a text that also says what the master's direct requests to the servers got."""
+    other_failures = measurement["sent"] - measurement["served"] - 1
+    more = f", and {other_failures} more failed" if other_failures else ""
     return failure._replace(text=f"{failure.text}; a request to each server got {format_detail(measurement)}{more}")
 
 
@@ -124,20 +124,21 @@ def judge_clients(probe: Probe, pool: Pool, new: Sequence[Connection], *, needs_
     """Return how the new clients of a probe's port fare. needs_all: SERVED needs clients on every server."""
     if probe.target["protocol"] != "TCP":
         return Clients.UNKNOWN
-    own = clients.select_clients(new, probe.target["address"], probe.target["port"])
-    seen = {clients.judge_server(own, server) for server in pool.servers}
-    if Clients.STUCK in seen:
+    of_port = clients.select_clients(new, probe.target["address"], probe.target["port"])
+    verdicts = {clients.judge_server(of_port, server) for server in pool.servers}
+    if Clients.STUCK in verdicts:
         return Clients.STUCK
     if not needs_all:
         reached = _list_probed_servers(probe, new)
         if not reached:
-            return Clients.SERVED if Clients.SERVED in seen else Clients.UNKNOWN
+            return Clients.SERVED if Clients.SERVED in verdicts else Clients.UNKNOWN
         # The failed requests may have gone to any one of these. The clients of the others say nothing about it.
-        seen = {clients.judge_server(own, server) for server in pool.servers if server.address in reached}
-    return Clients.SERVED if seen == {Clients.SERVED} else Clients.UNKNOWN
+        verdicts = {clients.judge_server(of_port, server) for server in pool.servers if server.address in reached}
+    return Clients.SERVED if verdicts == {Clients.SERVED} else Clients.UNKNOWN
 
 
 def _list_probed_servers(probe: Probe, connections: Sequence[Connection]) -> set[str]:
+    """Return the addresses of the servers to which IPVS has sent this probe's own requests."""
     servers = set()
     for connection in connections:
         is_to_target = connection.virtual == probe.target["address"] and connection.virtual_port == probe.target["port"]
@@ -157,7 +158,7 @@ def _make_facts(probe: Probe, result: str, symptom: Symptom, detail: str, *, is_
 
 
 def _describe_server(probe: Probe, server: Destination, links: Mapping[str, Link]) -> ServerFacts:
-    """A director knows neither the routes nor the firewall of a server."""
+    """Return how a server's responses may miss the probe. A director knows neither its routes nor its firewall."""
     if server.forward is Forward.MASQ and not probe.has_snat:
         return ServerFacts(ReturnPath.MAY_BYPASS_MASTER)
     if server.forward is Forward.TUN and not is_neighbour(server.address, links):

@@ -60,7 +60,7 @@ class Prober:
         """The probes whose last requests all got status 503."""
 
     def forget_addresses(self) -> None:
-        """Read them before the next request, because VIPs have moved."""
+        """Forget the host's addresses and connections, because VIPs have moved."""
         self._samples, self._streaks = {}, {}
         self._links_expire_at = 0.0
 
@@ -86,7 +86,9 @@ class Prober:
 
         measurements = rounds_io.measure(targets, open_transport, rounds_io.Patience(unserved=self._unserved))
         self._unserved.difference_update(counts)
-        self._unserved.update(one["service"] for one in measurements if one.get("status") == 503 and not one["served"])
+        for measurement in measurements:
+            if measurement.get("status") == 503 and not measurement["served"]:
+                self._unserved.add(measurement["service"])
         return {measurement["service"]: make_result(measurement) for measurement in measurements}
 
     def examine(self, sender: str, questions: Questions) -> Answers:
@@ -94,7 +96,9 @@ class Prober:
         began = time.monotonic() - questions.age
         probes, links = self.plan.probes, self._read_links()
         paths = [make_path(probes[name], server) for name, servers in questions.servers.items() for server in servers]
-        at_servers = {one["service"]: one for one in servers_io.find_failing(paths, links, self.plan.vips)}
+        at_servers = {
+            measurement["service"]: measurement for measurement in servers_io.find_failing(paths, links, self.plan.vips)
+        }
         pools = self.read_pools([*questions.failed, *questions.servers, *questions.watched])
         new = self._list_new_connections(sender, pools)
         age = time.monotonic() - began
@@ -126,28 +130,31 @@ class Prober:
         probe, sample = self.plan.probes[name], self._samples.get((sender, name))
         if probe.target["protocol"] != "TCP" or sample is None:
             return ""
-        own = clients.select_clients(new, probe.target["address"], probe.target["port"])
+        of_port = clients.select_clients(new, probe.target["address"], probe.target["port"])
         before = self._streaks.get((sender, name), {})
-        after = streaks.extend_streaks(before, sample.connections, own, pool.servers, is_sticky=probe.is_sticky)
+        after = streaks.extend_streaks(before, sample.connections, of_port, pool.servers, is_sticky=probe.is_sticky)
         self._streaks[sender, name] = after
-        in_one_round = clients.find_stuck_server(own, pool.servers, is_sticky=probe.is_sticky)
+        in_one_round = clients.find_stuck_server(of_port, pool.servers, is_sticky=probe.is_sticky)
         return in_one_round or streaks.find_long_streak(after)
 
     def _find_allow_lists(
         self, failed: dict[str, FailedRequests], pools: Mapping[str, Pool], new: Mapping[str, list[Connection]]
     ) -> None:
-        """Where the probe sticks to a server without clients, ask one that has some. It may keep directors out too."""
+        """Note in `failed` that clients are served, if a server that serves clients does not let the master connect.
+
+        A probe may stick to a server without clients, and then cannot show that the servers keep only directors out.
+        """
         paths, links = {}, self._read_links()
         for name, failure in failed.items():
             probe, facts = self.plan.probes[name], failure.facts
             if facts.clients is not Clients.UNKNOWN or facts.has_connected or facts.is_partial:
                 continue
-            own = clients.select_clients(new.get(name, ()), probe.target["address"], probe.target["port"])
+            of_port = clients.select_clients(new.get(name, ()), probe.target["address"], probe.target["port"])
             if probe.target["protocol"] != "TCP":
                 continue
             for server in pools[name].servers:
                 path = make_path(probe, server)
-                if clients.judge_server(own, server) is Clients.SERVED and servers_io.may_ask(path, links):
+                if clients.judge_server(of_port, server) is Clients.SERVED and servers_io.may_ask(path, links):
                     paths[name] = path
         for name, measurement in zip(paths, servers_io.measure(list(paths.values()), links, self.plan.vips)):
             if not read_symptom(measurement).has_connected:
@@ -172,15 +179,19 @@ class Prober:
 
 
 def add_other_port(failure: FailedRequests, probe: Probe, firewall: Sequence[FirewallTable] | None) -> FailedRequests:
-    """Note if this host has another port open in place of a guessed one, and if most clients try the closed one."""
+    """Return a failure at a guessed port, with the facts that show whether the guess was wrong.
+
+    It may be wrong if the host has another port open on the VIP. It is right if most clients try the closed port.
+    """
     if not probe.is_port_guessed:
         return failure
-    other = find_other_port(probe.target["address"], probe.target["port"], host_io.read_listeners("tcp"), firewall)
-    facts = failure.facts._replace(may_serve_only_check=bool(other))
-    if other:
-        ports = [flow.destination_port for flow in arrivals_io.list_arrivals(probe.target["address"])]
-        refused = ports.count(probe.target["port"])
-        if refused >= clients.MIN_STUCK and refused > len(ports) - refused:
+    vip, guessed_port = probe.target["address"], probe.target["port"]
+    has_other_port = bool(find_other_port(vip, guessed_port, host_io.read_listeners("tcp"), firewall))
+    facts = failure.facts._replace(may_serve_only_check=has_other_port)
+    if has_other_port:
+        flows = arrivals_io.list_arrivals(vip)
+        refused = sum(flow.destination_port == guessed_port for flow in flows)
+        if refused >= clients.MIN_STUCK and refused > len(flows) / 2:
             facts = facts._replace(clients=Clients.STUCK)
     return failure._replace(facts=facts)
 

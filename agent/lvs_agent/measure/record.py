@@ -81,7 +81,7 @@ class Record(NamedTuple):
 
 
 def note_served(record: Record, due: float, now: float) -> Record:
-    """Return the record after requests that were all served."""
+    """Return the record after requests that were all served. A failure within RECOVERY_TIME is still remembered."""
     served = Record(State.SERVED, due=due, history=History.PASSED, served_at=now)
     if now - record.failed_at >= RECOVERY_TIME:
         return served
@@ -102,10 +102,12 @@ def note_report(record: Record, state: State, now: float) -> Record:
         return record
     if state is State.EXCUSED:
         record = record._replace(history=History.NEVER_PASSED, have_clients_connected=False)
-    return _continue_failure(record, now - LASTING if state is State.FAILED else now, now)
+    began = now - LASTING if state is State.FAILED else now  # the master has waited for so long already
+    return _continue_failure(record, began, now)
 
 
 def _continue_failure(record: Record, began: float, now: float) -> Record:
+    """Return the record with a failure from `began` until now. It extends the earlier one, unless that is too old."""
     is_new = record.state is State.UNKNOWN and began - record.failed_at >= UNSEEN_TIME
     return record._replace(failing_since=began if is_new else min(record.failing_since, began), failed_at=now)
 
@@ -131,7 +133,10 @@ def note_stuck_server(record: Record, server: str, now: float) -> Record:
 
 
 def note_failure(record: Record, failure: FailedRequests, began: float, now: float) -> Record:
-    """Return the record after failed requests. began: the time at which they were asked for."""
+    """Return the record after failed requests: SUSPECT until they have failed for LASTING, then FAILED or EXCUSED.
+
+    began: the time at which they were asked for.
+    """
     record = _continue_failure(note_clients(record, failure.facts.clients, now), began, now)
     if failure.facts.is_partial:
         record = record._replace(served_at=now)
@@ -152,6 +157,7 @@ def note_failure(record: Record, failure: FailedRequests, began: float, now: flo
 
 
 def _recall_clients(record: Record, now: float) -> Clients:
+    """Return how the real clients have fared while the probe was failing."""
     if now - record.stuck_at < STUCK_TIME:
         return Clients.STUCK
     return Clients.SERVED if record.have_clients_connected else Clients.UNKNOWN

@@ -41,7 +41,8 @@ def judge(status: Status, name: str | None) -> tuple[Verdict, str]:
             Verdict.BAD_NAME,
             f"no vrrp_instance or vrrp_sync_group is named {printable(name or '')}, or has that VIP",
         )
-    if len(names) > 1 and not any(set(names) <= set(group["members"]) for group in vrrp["groups"].values()):
+    are_in_one_group = any(set(names) <= set(group["members"]) for group in vrrp["groups"].values())
+    if len(names) > 1 and not are_in_one_group:
         return Verdict.BAD_NAME, f"name one of {printable(', '.join(names))}: they may have different masters"
     for member in names:
         instance = vrrp["instances"][member]
@@ -55,6 +56,7 @@ def judge(status: Status, name: str | None) -> tuple[Verdict, str]:
 
 
 def _select_instances(vrrp: Vrrp, name: str | None) -> list[str]:
+    """Return the instances that the name of an instance or sync group, or a VIP, stands for. None stands for all."""
     instances = vrrp["instances"]
     if name is None:
         return list(instances)
@@ -67,7 +69,7 @@ def _select_instances(vrrp: Vrrp, name: str | None) -> list[str]:
     except ValueError:
         return []
     return [
-        each
-        for each, one in instances.items()
-        if vip in (*one["virtual_ipaddress"], *one["virtual_ipaddress_excluded"])
+        instance_name
+        for instance_name, instance in instances.items()
+        if vip in (*instance["virtual_ipaddress"], *instance["virtual_ipaddress_excluded"])
     ]

@@ -23,17 +23,17 @@ MAX_WAITING = 256
 
 
 class MasterSocket:
-    """All who ask meanwhile share one query of the VRRP process, so no user can keep that process busy."""
+    """Answers `is-master`. Waiting questions share one query of the VRRP process, so no user can keep it busy."""
 
     def __init__(self, loop: Loop, control_path: str, request_status: Callable[..., None]) -> None:
-        """request_status: as Statuses.request."""
+        """request_status: takes a callback for the status as JSON, the process to ask, and a timeout."""
         self._loop, self._path, self._request_status = loop, control_path + unix.PUBLIC_SUFFIX, request_status
         self._server: unix.Listener | None = None
         self._waiting: list[tuple[str, Answer]] = []
         self._asked_at, self._error = -math.inf, ""
 
     def maintain(self) -> None:
-        """Open the socket, and again if it was deleted."""
+        """Open the socket, also if it was deleted. The same error is logged only once."""
         try:
             self._server = self._server or unix.Listener(self._loop, self._path, self._on_request, is_public=True)
             self._server.renew()
@@ -43,11 +43,12 @@ class MasterSocket:
                 log.error("no socket for is-master at %s: %s", self._path, error)
 
     def close(self, *, unlink: bool) -> None:
-        """As Listener.close."""
+        """Stop listening. unlink: also delete the socket's file."""
         if self._server is not None:
             self._server.close(unlink=unlink)
 
     def _on_request(self, request: dict[str, object], answer: Answer) -> None:
+        """Refuse a request, or queue it for the next query, which is at least PROBE_PAUSE after the last."""
         name = request.get("name", "")
         if request["command"] != "is-master" or not isinstance(name, str):
             answer({"verdict": Verdict.BAD_NAME, "text": "this socket takes only the command is-master with a name"})
@@ -58,7 +59,9 @@ class MasterSocket:
             self._loop.wake(self, max(self._loop.now(), self._asked_at + PROBE_PAUSE), self._ask)
 
     def _ask(self, now: float) -> None:
-        waiting, self._waiting, self._asked_at = self._waiting, [], now
+        """Query the VRRP process once, and answer all waiting questions from its status."""
+        waiting, self._waiting = self._waiting, []
+        self._asked_at = now
 
         def on_status(text: str) -> None:
             status = json.loads(text)
