@@ -60,20 +60,24 @@ class NetworkCondition:
         return not isinstance(self.check, TcpCheck) and not trusts_silence(self.check)
 
     @property
+    def endpoint(self) -> Endpoint | None:
+        """Where the check connects; None if it is of a kind that has no address."""
+        return getattr(self.check, "endpoint", None)
+
+    @property
     def port(self) -> int:
-        """The port to which it connects, or 0."""
-        endpoint: Endpoint | None = getattr(self.check, "endpoint", None)
-        return 0 if endpoint is None else endpoint.port
+        """The port to which the check connects, or 0."""
+        return 0 if self.endpoint is None else self.endpoint.port
 
     def read_role(self, kind: FailureKind) -> Role:
         """Return what a failure says of the role. A database that has closed its port has no clients to keep."""
         is_database = self.has_query or isinstance(self.check, TcpCheck)
         return Role.DENIES if is_database and kind is FailureKind.REFUSED else classify_failure(kind)
 
-    def vary(self, **endpoint: Any) -> Check:
-        """Return its check with other fields of its endpoint."""
+    def vary(self, **changes: Any) -> Check:
+        """Return a copy of the check in which these fields of its endpoint are replaced."""
         check: Any = self.check
-        varied: Check = replace(check, endpoint=replace(check.endpoint, **endpoint))
+        varied: Check = replace(check, endpoint=replace(check.endpoint, **changes))
         return varied
 
 
@@ -143,6 +147,7 @@ class TrackCheck:
     """Those of the instances that track it."""
     client_port: int = 0
     is_of_health: bool = False
+    """It asks whether the application works, and not whether this host has a role such as the primary."""
 
     def find_rise(self, condition: Condition) -> int:
         """Return the successes that take about as long for this condition as `rise` does at the usual interval."""
@@ -151,23 +156,31 @@ class TrackCheck:
         return math.ceil(self.rise * self.interval / condition.schedule.delay_loop)
 
     def find_pause(self, condition: NetworkCondition) -> float:
-        """Return the seconds from one attempt to the next while it passes and its port is open; 0: the interval.
+        """Return the seconds between two attempts of a condition that passes; 0 if it has one at each interval.
 
+        In the pause the tracker only asks the kernel whether the port is open. That needs one plain port of this host.
         Only a request can show a change of role, so a check without yield_after makes one at each interval.
         """
-        endpoint: Endpoint | None = getattr(condition.check, "endpoint", None)
+        check, endpoint = condition.check, condition.endpoint
         if endpoint is None or not endpoint.port or self.places is NO_PLACES or condition.schedule.urls > 1:
             return 0.0
-        if endpoint != Endpoint(endpoint.address, endpoint.port, endpoint.timeout):
-            return 0.0  # a mark or a source can give its packets another way
-        if isinstance(condition.check, TcpCheck):
-            return 0.0 if condition.check.half_open else CONNECTION_PAUSE
-        if self.fall == 1 or isinstance(condition.check, UpstreamCheck) or isinstance(condition, PageCondition):
+        has_socket_options = endpoint != Endpoint(endpoint.address, endpoint.port, endpoint.timeout)
+        if has_socket_options:  # a mark or a source can give its packets another way
             return 0.0
-        if trusts_silence(condition.check):
-            return CONNECTION_PAUSE if self.patience.failure else 0.0
-        requests = DATAGRAMS_IN_PATIENCE if isinstance(condition.check, UdpCheck) else REQUESTS_IN_PATIENCE
-        return min(self.patience.failure / requests, endpoint.timeout / 2)
+        if isinstance(check, TcpCheck):
+            return 0.0 if check.half_open else CONNECTION_PAUSE
+        has_own_interval = isinstance(check, UpstreamCheck) or isinstance(condition, PageCondition)
+        if self.fall == 1 or has_own_interval:
+            return 0.0
+        yield_after = self.patience.failure
+        if trusts_silence(check):
+            return CONNECTION_PAUSE if yield_after else 0.0
+        requests = DATAGRAMS_IN_PATIENCE if isinstance(check, UdpCheck) else REQUESTS_IN_PATIENCE
+        return min(yield_after / requests, endpoint.timeout / 2)
+
+    def is_polled(self, condition: Condition) -> bool:
+        """Return whether the tracker asks about a condition at each interval: a unit, a quorum, a port in a pause."""
+        return not isinstance(condition, NetworkCondition) or self.find_pause(condition) > 0
 
     def needs_second_success(self, condition: Condition) -> bool:
         """Return whether one success after errors counts only with the next. An overloaded site serves some checks."""
@@ -180,15 +193,16 @@ class TrackCheck:
     def find_patience(self, condition: Condition, *, was_slow: bool) -> Patience:
         """Return how long a failure and a recovery have to last. was_slow: its last failure was a timeout.
 
+        Only the page of `probe` differs from the check's own patience.
         The master yields one request after its page is down. In a fault of all hosts, the page is then down on the
         backups too, and so they wait when it passes again.
         """
         if not isinstance(condition, PageCondition) or not isinstance(condition.check, HttpCheck):
             return self.patience
-        pause = condition.schedule.delay_loop
-        lasting = (self.find_fall(condition) + 0.5) * pause
-        recovery = max(self.patience.failure, pause) + (condition.check.endpoint.timeout if was_slow else pause)
-        return Patience(max(self.patience.failure, lasting), recovery)
+        interval = condition.schedule.delay_loop
+        until_down = (self.find_fall(condition) + 0.5) * interval
+        recovery = max(self.patience.failure, interval) + (condition.check.endpoint.timeout if was_slow else interval)
+        return Patience(max(self.patience.failure, until_down), recovery)
 
     def find_interval(self, condition: Condition) -> float:
         """Return the seconds from one attempt to the next while a condition fails."""
@@ -196,26 +210,30 @@ class TrackCheck:
 
 
 def plan(document: model.Document) -> dict[str, TrackCheck]:
-    """The tracked checks by name."""
-    trackers = _map_instances(document)
-    return {
-        block.name: TrackCheck(
-            tuple(dict.fromkeys(_conditions(document, block))),
-            track_check.interval(block),
-            block.rise or 1,
-            block.fall or 1,
-            bool(block.init_fail),
-            read_replica_signs(block),
-            make_patience(block.yield_after, track_check.timeout(block)),
-            _list_places(block, trackers.get(block.name, ())),
-            effective.primary_timeout(block) if block.one_primary else None,
-            bool(block.same_data),
-            _list_vips(trackers.get(block.name, ())),
-            block.client_port or 0,
-            _is_of_health(block),
-        )
-        for block in track_check.list_tracked_checks(document)
-    }
+    """Return the plan of each tracked check, by its name."""
+    instances = _map_instances(document)
+    blocks = track_check.list_tracked_checks(document)
+    return {block.name: _plan_check(document, block, instances.get(block.name, ())) for block in blocks}
+
+
+def _plan_check(
+    document: model.Document, block: model.VrrpTrackCheck, instances: Sequence[model.VrrpInstance]
+) -> TrackCheck:
+    return TrackCheck(
+        conditions=tuple(dict.fromkeys(_conditions(document, block))),
+        interval=track_check.interval(block),
+        rise=block.rise or 1,
+        fall=block.fall or 1,
+        init_fail=bool(block.init_fail),
+        replica_signs=read_replica_signs(block),
+        patience=make_patience(block.yield_after, track_check.timeout(block)),
+        places=_list_places(block, instances),
+        primary_timeout=effective.primary_timeout(block) if block.one_primary else None,
+        has_same_data=bool(block.same_data),
+        vips=_list_vips(instances),
+        client_port=block.client_port or 0,
+        is_of_health=_is_of_health(block),
+    )
 
 
 def read_replica_signs(block: model.VrrpTrackCheck | model.VirtualServer) -> ReplicaSigns:
@@ -260,27 +278,28 @@ def _list_vips(instances: Sequence[model.VrrpInstance]) -> tuple[str, ...]:
 
 
 def _list_places(block: model.VrrpTrackCheck, instances: Sequence[model.VrrpInstance]) -> Places:
+    """Return where else the application may listen; nowhere if the file names the address of a check."""
     if any(getattr(check, "connect_ip", None) for check in block.checks):
         return NO_PLACES
     return Places(
         _list_vips(instances),
-        frozenset(one.interface for one in instances if one.interface),
+        frozenset(instance.interface for instance in instances if instance.interface),
         may_trust_socket=bool(block.yield_on_failure),
         client_port=0 if block.client_port_guessed else block.client_port or 0,
     )
 
 
 def _conditions(document: model.Document, block: model.VrrpTrackCheck) -> Iterator[Condition]:
+    """Yield the conditions of a check: its unit, its quorum, its network checks, and the page of `probe`."""
     if block.unit is not None:
         yield UnitCondition(track_check.unit_name(block.unit))
     if block.quorum_of is not None:
         names = _service_names(document, block.quorum_of)
         yield QuorumCondition(f"virtual_server {' '.join(block.quorum_of)}", names)
     interval = track_check.interval(block)
-    real = Real(document, *track_check.as_servers(block), None)
-    for _key, (own, check) in checks_of(real, block.name, "", {}):
+    for usual_schedule, check in _plan_as_real_server(document, block):
         may_go_upstream = isinstance(check, (DnsCheck, UpstreamCheck))
-        schedule = _repeat(own, max(interval, own.delay_loop) if may_go_upstream else interval)
+        schedule = _repeat(usual_schedule, max(interval, usual_schedule.delay_loop) if may_go_upstream else interval)
         if isinstance(check, UpstreamCheck) and block.yield_on_failure:
             yield NetworkCondition(check.name, schedule, replace(check, may_fail_alone=True))
         elif isinstance(check, (MysqlCheck, PgsqlCheck, RedisCheck)) and interval < 1:
@@ -297,37 +316,43 @@ def _plan_page(document: model.Document, block: model.VrrpTrackCheck) -> Iterato
     if client_port is None or client_port["check"].get("protocol") != "http":
         return
     port, page = client_port["port"], client_port["check"]
-    watching = [check for check in block.checks if getattr(check, "connect_port", None) == port]
+    check_of_port = next((check for check in block.checks if getattr(check, "connect_port", None) == port), None)
     url: dict[str, Any] = {"path": page["name"], "status_code": tuple(page["statuses"])}
     options: dict[str, Any] = {
-        "connect_ip": getattr(watching[0], "connect_ip", None) if watching else None,
+        "connect_ip": getattr(check_of_port, "connect_ip", None),
         "connect_port": port,
         "connect_timeout": page["timeout"],
         "virtualhost": page["host"] or None,
         "http_protocol": "1.1",
     }
-    get = model.HttpGet(urls=(model.HttpUrl(**url),), **options)
+    request = model.HttpGet(urls=(model.HttpUrl(**url),), **options)
     if "tls_name" in page:
         name = page["tls_name"] or None
         options.update(enable_sni=bool(name), sni_name=name, reject_expired=not page.get("accepts_expired"))
-        expiry = getattr(watching[0], "tls_expiry", None) if watching else None
-        get = model.SslGet(urls=(model.SslUrl(**url),), tls_expiry=expiry, **options)
-    real = Real(document, *track_check.as_servers(replace(block, checks=(get,))), None)
-    for _key, (own, check) in checks_of(real, block.name, "", {}):
-        yield PageCondition("probe", _repeat(own, max(PAGE_INTERVAL, track_check.interval(block))), check)
+        expiry = getattr(check_of_port, "tls_expiry", None)
+        request = model.SslGet(urls=(model.SslUrl(**url),), tls_expiry=expiry, **options)
+    for schedule, check in _plan_as_real_server(document, replace(block, checks=(request,))):
+        yield PageCondition("probe", _repeat(schedule, max(PAGE_INTERVAL, track_check.interval(block))), check)
 
 
-def _repeat(own: Schedule, pause: float) -> Schedule:
-    """Return a schedule that reports every attempt, because the tracker counts them itself.
+def _plan_as_real_server(document: model.Document, block: model.VrrpTrackCheck) -> list[tuple[Schedule, Check]]:
+    """Return the network checks of a block, as the checker would run them for a real server."""
+    real = Real(document, *track_check.as_servers(block), None)
+    return [scheduled_check for _key, scheduled_check in checks_of(real, block.name, "", {})]
+
+
+def _repeat(schedule: Schedule, pause: float) -> Schedule:
+    """Return a schedule with an attempt every `pause` seconds and no retries, because the tracker counts the results.
 
     A check of one url runs as one without urls. Otherwise it would repeat its first success at once.
     """
-    times = {"delay_loop": pause, "delay_before_retry": pause, "warmup": 0.0, "rise": 1}
-    own = replace(own, urls=0 if own.urls == 1 else own.urls, from_start=not own.urls)
-    return replace(own, retry=0, alpha=False, fast_recovery=True, always_retry=False, **times)  # type: ignore[arg-type]
+    schedule = replace(schedule, urls=0 if schedule.urls == 1 else schedule.urls, from_start=not schedule.urls)
+    schedule = replace(schedule, delay_loop=pause, delay_before_retry=pause, warmup=0.0)
+    return replace(schedule, rise=1, retry=0, alpha=False, fast_recovery=True, always_retry=False)
 
 
 def _service_names(document: model.Document, words: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the checker's names of the virtual servers that the words of `quorum_of` select."""
     blocks = track_check.virtual_servers(document, words)
     numbered = zip(service_numbers(document), document.virtual_servers)
-    return tuple(dict.fromkeys(service_name(each, number) for number, each in numbered if each in blocks))
+    return tuple(dict.fromkeys(service_name(server, number) for number, server in numbered if server in blocks))

@@ -30,10 +30,10 @@ Otherwise a fault of all hosts would pass the VIP around: each host looks health
 
 
 class Binding(NamedTuple):
-    """address: where the check connects. failed_at: when it failed at the VIP, unless it has passed since.
+    """The address to which a check connects, and its last failure at the VIP unless it has passed since.
 
-    counts_for: the seconds for which that failure counts; 0 until the VIP has left.
-    errors_since: since when it had got nothing but errors at the VIP.
+    counts_for: the seconds after `failed_at` for which that failure counts; 0 until the VIP has left.
+    errors_since: since when the check had got nothing but errors at the VIP.
     """
 
     address: str = LOCAL_ADDRESS
@@ -42,7 +42,7 @@ class Binding(NamedTuple):
     errors_since: float = math.inf
 
     def dump(self) -> tuple[str, float, float]:
-        """Return what `parse_bindings` reads."""
+        """Return the record for the next process, which `parse_bindings` reads."""
         return self.address, self.failed_at, self.counts_for
 
 
@@ -71,38 +71,34 @@ def follow(
     binding: Binding, outcome: Outcome, places: Places, sockets: Sockets, now: float
 ) -> tuple[Binding, Outcome | None]:
     """Return where to connect next, and the outcome that counts; None if the attempt went to the wrong address."""
-    bound_vips = [address for address in places.vips if address in sockets.bound]
-    bound_own = [
-        address
-        for address in sorted(sockets.bound)
-        if address not in places.vips and not places.interfaces.isdisjoint(sockets.addresses.get(address, ()))
-    ]
-    testable_vips = [address for address in bound_vips if address in sockets.addresses and places.may_trust_socket]
-    address = next(iter(bound_own + testable_vips), LOCAL_ADDRESS)
+    bound_vips = [vip for vip in places.vips if vip in sockets.bound]
+    testable_vips = [vip for vip in bound_vips if vip in sockets.addresses and places.may_trust_socket]
+    in_vip_networks = {address for address, interfaces in sockets.addresses.items() if interfaces & places.interfaces}
+    host_addresses = sorted(in_vip_networks.intersection(sockets.bound).difference(places.vips))
+    address = [*host_addresses, *testable_vips, LOCAL_ADDRESS][0]
 
-    misses_clients = bound_own and not bound_vips and sockets.port == places.client_port
+    misses_clients = host_addresses and not bound_vips and sockets.port == places.client_port
     if misses_clients:
-        text = f"it listens only on {bound_own[0]}, where clients of the VIP do not reach it"
+        text = f"it listens only on {address}, where clients of the VIP do not reach it"
         return Binding(), Outcome(False, text, kind=FailureKind.REFUSED)
-    was_asked_at_vip = address == binding.address and address in testable_vips
-    if was_asked_at_vip:
-        return Binding(address) if outcome.ok else _note_failure(binding, outcome, now), outcome
+    has_failed_at_vip = address == binding.address and address in testable_vips and not outcome.ok
+    if has_failed_at_vip:
+        errors_since = math.inf if outcome.kind in TIMEOUTS else min(binding.errors_since, now)
+        return binding._replace(failed_at=now, errors_since=errors_since), outcome
     cannot_be_asked = bound_vips and address == LOCAL_ADDRESS
     if cannot_be_asked:
         if binding.address in bound_vips:  # the VIP has just left
-            binding = binding._replace(counts_for=min(MAX_MEMORY, 2 * binding.counts_for or FIRST_MEMORY))
+            seconds = 2 * binding.counts_for if binding.counts_for else FIRST_MEMORY
+            binding = binding._replace(counts_for=min(MAX_MEMORY, seconds))
         return binding._replace(address=address), _judge_socket(binding, bound_vips[0], places, now)
     listens_elsewhere = address not in (binding.address, LOCAL_ADDRESS)
-    return (binding._replace(address=address), None) if listens_elsewhere else (Binding(address), outcome)
-
-
-def _note_failure(binding: Binding, failure: Outcome, now: float) -> Binding:
-    errors_since = math.inf if failure.kind in TIMEOUTS else min(binding.errors_since, now)
-    return binding._replace(failed_at=now, errors_since=errors_since)
+    if listens_elsewhere:
+        return binding._replace(address=address), None
+    return Binding(address), outcome
 
 
 def _judge_socket(binding: Binding, vip: str, places: Places, now: float) -> Outcome:
-    """Return what counts for an application that listens only on a VIP at which this host cannot ask it."""
+    """Return the outcome for an application that listens only on a VIP at which this host cannot ask it."""
     if not places.may_trust_socket:
         text = f"it listens only on {vip}, but a check that fails closed needs 127.0.0.1 or the host's own address too"
         return Outcome(False, text, kind=FailureKind.REFUSED)

@@ -1,12 +1,15 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts."""
+"""The tracker child process: runs the conditions of each tracked vrrp_track_check and reports the verdicts.
+
+verdicts.py explains conditions, rests.py rests, hold.py holds, and binding.py where an application is looked for.
+"""
 
 from __future__ import annotations
 
 import functools
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, get_args
+from typing import TYPE_CHECKING, NamedTuple, get_args
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.track_check import LOCAL_ADDRESS, list_lone_units
 from ansible_collections.lvs.cluster.plugins.module_utils.engine.daemons import RUNNING_STATES, UNUSABLE_STATES
@@ -28,17 +31,17 @@ from ..plan.track_checks import NetworkCondition, QuorumCondition, UnitCondition
 from ..system.addresses_io import list_addresses
 from ..throttle import Throttle
 from ..vrrp.fitness import Fitness, dump_grade
-from . import binding, hold
+from . import binding
+from .hold import Holds, parse_holds
 from .rests import Rests
 from .slowness import LATE_TIMEOUT, Slowness
 from .units_io import Units
-from .verdicts import PLAIN_SUCCESS, TIMEOUTS, Verdicts, identify_condition, parse_grades, select_quorums
+from .verdicts import TIMEOUTS, Result, Verdicts, identify_condition, parse_grades, select_quorums
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
     from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding
 
-    from ..checks.endpoint import Endpoint
     from ..checks.outcome import Outcome
     from ..checks.runner_io import Check
     from ..checks.scheduler import State
@@ -58,15 +61,16 @@ class ConditionKey(NamedTuple):
     address: str = LOCAL_ADDRESS
     """Where the application has been found, if not where the file says."""
     waits_longer: bool = False
+    """It is the second request for a page that times out (slowness.py)."""
 
     @property
     def subject(self) -> ConditionKey:
-        """The key of the condition itself."""
+        """The key of the condition itself, whatever the address and the timeout."""
         return ConditionKey(self.service, self.condition)
 
     @property
     def check(self) -> Check:
-        """What the runner runs."""
+        """The condition's check, with the address and the timeout of this key."""
         changes: dict[str, object] = {} if self.address == LOCAL_ADDRESS else {"address": self.address}
         if self.waits_longer:
             changes["timeout"] = LATE_TIMEOUT
@@ -74,7 +78,7 @@ class ConditionKey(NamedTuple):
 
     @property
     def server(self) -> str:
-        """What is checked."""
+        """The name of the condition in the runner's log."""
         return self.condition.label
 
 
@@ -116,7 +120,7 @@ class Tracker:
         self._loop, self._send = loop, send
         grades = self._memory.take(GRADES, functools.partial(parse_grades, loop.now()))
         self._carried_bindings = self._memory.take(BINDINGS, binding.parse_bindings) or {}
-        self._holds = hold.Holds(self._memory.take(HOLDS, hold.parse_holds) or {}, loop.now())
+        self._holds = Holds(self._memory.take(HOLDS, parse_holds) or {}, loop.now())
         recalled = self._memory.recall(bool)
         self._verdicts = Verdicts({**carried, **recalled}, grades)
         self._without_floor = Verdicts(
@@ -129,6 +133,7 @@ class Tracker:
         self._units, self._rests = Units(loop, SeenDaemons(handover_path)), Rests(loop)
         self._plans: Mapping[str, track_checks.TrackCheck] = {}
         self._unanswered: set[tuple[str, track_checks.Condition]] = set()
+        """The units and quorums that have been asked for, each with the name of its check."""
         self._bindings: dict[ConditionKey, binding.Binding] = {}
         self._slowness = Slowness()
         self._only_at_vip: set[ConditionKey] = set()
@@ -160,7 +165,8 @@ class Tracker:
             for condition in plan.conditions
             if isinstance(condition, NetworkCondition)
         ]
-        self._bindings = {key: known for key in subjects if (known := self._find_binding(key))}
+        found = {key: self._find_binding(key) for key in subjects}
+        self._bindings = {key: place for key, place in found.items() if place is not None}
         self._carried_bindings = {}
         self._only_at_vip.intersection_update(subjects)
         self._slowness.keep_only(subjects)
@@ -181,14 +187,14 @@ class Tracker:
     def status(self) -> dict[str, object]:
         """The tracker's part of the status. The verdicts are in the part of the VRRP process, which uses them."""
         context = self._runner.context
-        seen = certificates_io.list_rows(context.certificates)
-        return {"checks": len(self._plans), "not_made": context.local_errors, "certificates": seen}
+        rows = certificates_io.list_rows(context.certificates)
+        return {"checks": len(self._plans), "not_made": context.local_errors, "certificates": rows}
 
     def list_problems(self) -> Iterator[Finding]:
         """List the units whose daemon nothing watches, and the certificates that need attention."""
         yield from self._units.list_problems()
-        seen = self._runner.context.certificates
-        yield from certificates_io.list_problems(seen, (), lambda _check, _keyword: "the tracked application")
+        certificates = self._runner.context.certificates
+        yield from certificates_io.list_problems(certificates, (), lambda _check, _keyword: "the tracked application")
 
     def on_quorums(self, message: messages.Quorums) -> None:
         """Count the checker's answer for each condition that waits for these quorums."""
@@ -199,12 +205,12 @@ class Tracker:
                 fails_open = up and not message.failing_open.isdisjoint(condition.services)
                 if fails_open:
                     text += " only because of floor"
-                self._without_floor.record(name, condition, text, self._loop.now(), success=not fails_open)
-                self._record(name, condition, text, success=up)
+                self._without_floor.record(name, condition, Result(text, success=not fails_open), self._loop.now())
+                self._record(name, condition, Result(text, success=up))
                 self._report()  # the verdict without floor can change at a routine result
 
     def on_replaced_failing(self, message: messages.ReplacedFailing) -> None:
-        """Begin a hold for each of these checks that is well, so that a fault can be told to have come with the VIP."""
+        """Begin a hold for each named check that passes here: this host has replaced a master on which it fails."""
         fitness, bound_to_vip = self._verdicts.list_fitness(), self._list_bound_to_vip()
         for name in message.checks:
             if fitness.get(name) is Fitness.FIT:
@@ -221,7 +227,7 @@ class Tracker:
         plan = self._plans.get(name)
         if plan is None:
             return
-        polled = [each for each in plan.conditions if not isinstance(each, NetworkCondition) or plan.find_pause(each)]
+        polled = [condition for condition in plan.conditions if plan.is_polled(condition)]
         if polled:
             self._loop.wake(("poll", name), now + plan.interval, functools.partial(self._poll, name))
         for condition in polled:
@@ -245,61 +251,71 @@ class Tracker:
     def _on_unit_state(self, name: str, condition: UnitCondition, state: str) -> None:
         if (name, condition) in self._unanswered:  # answers that arrive together after a delay count once
             runs, unchecked = state in RUNNING_STATES, state in UNUSABLE_STATES
-            self._record(name, condition, state, success=runs, unchecked=unchecked, is_refusal=not runs)
+            self._record(name, condition, Result(state, success=runs, unchecked=unchecked, is_refusal=not runs))
 
     def _on_attempt(self, key: ConditionKey, state: State, attempted: Outcome) -> None:
-        """Count an attempt of a network check, and let the check rest if the application has responded."""
-        name, condition, tasks = key.service, key.condition, self._runner.context.tasks
+        """Handle the end of each attempt of a network check."""
         awaits_more_urls = attempted.ok and not (state.up and state.has_run)
         if awaits_more_urls:
             return
         if key.waits_longer:
-            last = tasks[key].last
-            self._verdicts.record_late(name, condition, attempted, last.duration if last else 0.0)
+            last = self._runner.context.tasks[key].last
+            self._verdicts.record_late(key.service, key.condition, attempted, seconds=last.duration if last else 0.0)
             self._report()
             return
         outcome = self._follow_binding(key, attempted)
-        has_responses = self._follow_slowness(key.subject, outcome)
-        if outcome is None:
-            return
-        is_refusal, is_of_attempt = outcome.kind is FailureKind.REFUSED, outcome is attempted
+        is_timeout = outcome is not None and not outcome.ok and outcome.kind in TIMEOUTS
+        self._follow_slowness(key.subject, is_timeout=is_timeout)
+        if outcome is not None:
+            self._count_outcome(key, outcome, is_of_attempt=outcome is attempted, is_timeout=is_timeout)
+
+    def _count_outcome(self, key: ConditionKey, outcome: Outcome, *, is_of_attempt: bool, is_timeout: bool) -> None:
+        """Record an outcome, and begin a rest if possible. is_of_attempt: it is no judgement of binding.py."""
+        name, condition, plan, now = key.service, key.condition, self._plans[key.service], self._loop.now()
+        is_timeout_in_hold = is_timeout and name in self._holds.current
+        is_refusal = outcome.kind is FailureKind.REFUSED
         if is_refusal and isinstance(key.check, UpstreamCheck):
             # The other conditions watch the port. This one runs so rarely that it would prolong each restart.
-            self._record(name, condition, "not asked, because the port is closed", success=True)
+            self._record(name, condition, Result("not asked, because the port is closed", success=True))
             return
-        self._record(
-            name,
-            condition,
+        result = Result(
             _add_address(key, outcome) if is_of_attempt else outcome.text,
             success=outcome.ok,
             unchecked=condition.has_query and not outcome.ok and outcome.kind is not FailureKind.REPLICA,
-            says_replica=self._plans[name].replica_signs.match(outcome),
+            says_replica=plan.replica_signs.match(outcome),
             is_refusal=is_refusal,
             role=condition.read_role(outcome.kind),
             outcome=outcome,
-            has_responses=has_responses,
+            has_responses=is_timeout_in_hold and self._slowness.has_responses(key.subject, plan, condition, now),
         )
-        has_responded = is_of_attempt and (outcome.ok or outcome.kind is FailureKind.BAD_RESPONSE)
-        if has_responded and (outcome.ok or not self._counts_errors(name)):
-            self._rests.begin(key.subject, tasks[key], self._verdicts.find_pause(name, condition, self._loop.now()))
+        self._record(name, condition, result)
+        if is_of_attempt and self._may_rest(name, outcome):
+            task = self._runner.context.tasks[key]
+            self._rests.begin(key.subject, task, self._verdicts.find_pause(name, condition, self._loop.now()))
 
-    def _counts_errors(self, name: str) -> bool:
-        """Return whether a run of errors would now move the VIP again. With rests, an overload would often give one."""
-        own = self._holds.current.get(name)
-        return own is not None and not own.bears_only_errors and self._verdicts.is_held(name, own)
+    def _may_rest(self, name: str, outcome: Outcome) -> bool:
+        """Return whether a check may rest after this outcome: a success, or an error response that ends no hold.
 
-    def _follow_slowness(self, key: ConditionKey, outcome: Outcome | None) -> bool:
-        """Begin or end the request that waits longer. During a hold, return whether clients still get responses."""
-        plan, was_slow = self._plans[key.service], key in self._slowness.pages
-        is_timeout = outcome is not None and not outcome.ok and outcome.kind in TIMEOUTS
+        A run of errors would end a hold and move the VIP again. With rests, an overload would often give such a run.
+        """
+        is_error_response = not outcome.ok and outcome.kind is FailureKind.BAD_RESPONSE
+        if not is_error_response:
+            return outcome.ok
+        hold = self._holds.current.get(name)
+        return hold is None or hold.bears_only_errors or not self._verdicts.is_held(name, hold)
+
+    def _follow_slowness(self, key: ConditionKey, *, is_timeout: bool) -> None:
+        """Add a second request with a longer timeout while a page times out, and remove it afterwards."""
+        was_slow = key in self._slowness.pages
         if is_timeout:
-            self._slowness.on_timeout(key, plan, key.condition)
+            self._slowness.on_timeout(key, self._plans[key.service], key.condition)
         else:
             self._slowness.forget(key)
         if was_slow != (key in self._slowness.pages):
-            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
-        is_timeout_in_hold = is_timeout and key.service in self._holds.current
-        return is_timeout_in_hold and self._slowness.has_responses(key, plan, key.condition, self._loop.now())
+            self._load_checks_soon()
+
+    def _load_checks_soon(self) -> None:
+        self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
 
     def _follow_binding(self, key: ConditionKey, outcome: Outcome) -> Outcome | None:
         """Follow the application to the address on which it listens, and return the outcome that counts, if any."""
@@ -309,7 +325,7 @@ class Tracker:
             return outcome
         try:
             is_udp = isinstance(key.condition.check, get_args(DatagramCheck))
-            bound = {one.address for one in list_listeners(key.condition.port, is_udp=is_udp)}
+            bound = {listener.address for listener in list_listeners(key.condition.port, is_udp=is_udp)}
             sockets = binding.Sockets(key.condition.port, bound, list_addresses() if bound else {})
         except OSError:  # the kernel does not list its sockets
             return outcome
@@ -317,30 +333,18 @@ class Tracker:
             self._only_at_vip.add(key.subject)
         self._bindings[key.subject], counted = binding.follow(before, outcome, places, sockets, self._loop.now())
         if self._bindings[key.subject].address != key.address:
-            self._loop.wake("redirect", self._loop.now(), lambda _now: self._load_checks())
+            self._load_checks_soon()
         return counted
 
     def _on_postponed(self, key: ConditionKey, error: OSError) -> None:
         self._verdicts.record_not_made(key.service, key.condition, f"cannot be made: {error.strerror or error}")
         self._report()
 
-    def _record(
-        self,
-        name: str,
-        condition: track_checks.Condition,
-        text: str,
-        *,
-        success: bool,
-        outcome: Outcome = PLAIN_SUCCESS,
-        **flags: Any,
-    ) -> None:
-        """Count a result, and report unless it is routine: a report goes through all checks.
-
-        flags: the others of Verdicts.record.
-        """
+    def _record(self, name: str, condition: track_checks.Condition, result: Result) -> None:
+        """Count a result, and report unless it is routine: a report goes through all checks."""
         self._unanswered.discard((name, condition))
-        is_routine = success and self._verdicts.is_routine(name, condition, text, outcome)
-        self._verdicts.record(name, condition, text, self._loop.now(), success=success, outcome=outcome, **flags)
+        is_routine = self._verdicts.is_routine(name, condition, result)
+        self._verdicts.record(name, condition, result, self._loop.now())
         if not is_routine or name in self._holds.current:  # a hold ends by time alone
             self._report()
 
@@ -369,26 +373,26 @@ class Tracker:
         self._reported = report
 
     def _follow_holds(self) -> frozenset[str]:
-        """Bring the holds up to date, and return the failing checks that keep the VIP by theirs."""
+        """Update and store the holds, and return the failing checks whose hold keeps the VIP here."""
         self._holds.follow(self._verdicts.verdicts, self._loop.now())
         for name in self._holds.current:
             self._holds.note_failures(name, self._verdicts.list_failures(name))
         self._memory.keep(HOLDS, self._holds.current)
         self._memory.save()
-        return frozenset(name for name, each in self._holds.current.items() if self._verdicts.is_held(name, each))
+        return frozenset(name for name, hold in self._holds.current.items() if self._verdicts.is_held(name, hold))
 
     def _save_histories(self) -> None:
-        """Store what is behind the verdicts, or a new process would take a host for healthy that has just failed."""
+        """Store the grades and bindings, or a new process would take a host for healthy that has just failed."""
         for name, up in self._without_floor.verdicts.items():
             self._memory.keep(name + WITHOUT_FLOOR, up)
         self._memory.keep(GRADES, {key: dump_grade(grade) for key, grade in self._verdicts.list_grades().items()})
-        self._memory.keep(BINDINGS, {self._identify(key): known.dump() for key, known in self._bindings.items()})
+        self._memory.keep(BINDINGS, {self._identify(key): place.dump() for key, place in self._bindings.items()})
         self._memory.save()
 
 
 def _add_address(key: ConditionKey, outcome: Outcome) -> str:
     """Return the outcome's text; for a failure also what was asked, which the file often does not show."""
-    endpoint: Endpoint | None = getattr(key.condition.check, "endpoint", None)
+    endpoint = key.condition.endpoint
     if outcome.ok or endpoint is None or outcome.kind is FailureKind.REPLICA:
         return outcome.text
     address = endpoint.address if key.address == LOCAL_ADDRESS else key.address

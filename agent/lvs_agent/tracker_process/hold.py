@@ -4,7 +4,8 @@
 
 An overloaded host recovers as soon as its clients have left, so it always looks better than the host that has them now.
 Without this rule the VIP would go back and forth. But the second fault may also be one of its own, and a needless move
-costs less than a VIP that stays with a broken host. So a hold needs two signs, and has an end. Times are seconds.
+costs less than a VIP that stays with a broken host. So a *hold*, the time after such a takeover, has an end, and keeps
+the VIP only if the failures began with the takeover, or the other hosts are no better. Times are seconds.
 """
 
 from __future__ import annotations
@@ -23,12 +24,12 @@ MAX_ERRORS = 30
 less time than a failover with keepalived's usual script."""
 MAX_LATE_ERRORS = 3
 """The same for errors that come after the check's timeout, once a late response has been a success."""
-_NO_ACCIDENT = 2
+_MIN_FAILURES = 2
 """One failure or timeout alone says nothing."""
 
 
 class Failures(NamedTuple):
-    """The attempts of one condition since its last success."""
+    """The failed attempts of one condition since its last success, which was at `passed_at`."""
 
     passed_at: float
     attempts: int = 0
@@ -42,16 +43,16 @@ class Failures(NamedTuple):
     lateness: float = 0.0
     """How long the last of those errors took."""
     spell: int = 0
-    """The failed attempts since two successes in a row. An overloaded application serves some of its checks."""
+    """The number of failures since two successes in a row. An overloaded application serves some of its checks."""
     spell_since: float = 0.0
-    """The last success before the first of them."""
+    """The last success before the first failure of the spell."""
 
     def after_success(self, now: float) -> Failures:
-        """Return what remains of them after a success."""
+        """Return the state after a success. The spell ends only with the second success in a row."""
         return Failures(now, spell=self.spell, spell_since=self.spell_since) if self.attempts else Failures(now)
 
     def after_failure(self, count: int, *, is_timeout: bool, has_responses: bool) -> Failures:
-        """Return them with one more failure, which stands for so many intervals."""
+        """Return the state after one more failure, which stands for `count` intervals."""
         return self._replace(
             attempts=self.attempts + count,
             timeouts=self.timeouts + 1 if is_timeout else 0,
@@ -63,14 +64,15 @@ class Failures(NamedTuple):
     @property
     def shows_hang(self) -> bool:
         """Whether neither the check nor a client gets a response."""
-        return self.timeouts >= _NO_ACCIDENT and not self.has_responses
+        return self.timeouts >= _MIN_FAILURES and not self.has_responses
 
     @property
     def shows_only_errors(self) -> bool:
-        """Whether the responses have been errors for too long to be those of an application that serves somebody."""
-        if self.timeouts:
-            return self.late_errors >= (MAX_LATE_ERRORS if self.has_late_success else 1)
-        return self.attempts >= MAX_ERRORS
+        """Whether the responses have been errors for so long that the application probably serves nobody."""
+        if not self.timeouts:
+            return self.attempts >= MAX_ERRORS
+        max_late_errors = MAX_LATE_ERRORS if self.has_late_success else 1
+        return self.late_errors >= max_late_errors
 
 
 class Hold(NamedTuple):
@@ -80,15 +82,12 @@ class Hold(NamedTuple):
     is_second_try: bool
     """This host has lately failed as master, or its backups cannot test their application. They are then no better."""
     failed_promptly: bool = False
+    """The check has begun to fail with the takeover."""
 
     @property
     def bears_only_errors(self) -> bool:
-        """Whether no run of errors ends it. An application that sheds load may reject each check."""
+        """Whether the VIP stays even if all responses are errors: an application that sheds load may reject checks."""
         return self.is_second_try and self.failed_promptly
-
-    def is_prompt(self, failures: Failures) -> bool:
-        """Return whether these failures began with the takeover."""
-        return failures.spell >= _NO_ACCIDENT and failures.spell_since <= self.taken_at + ONSET_TIME
 
     def keeps_vip(self, failures: Failures) -> bool:
         """Return whether the VIP stays although a condition has these failures."""
@@ -108,28 +107,31 @@ class Holds:
         self._down_at = dict.fromkeys(holds, now)
 
     def begin(self, name: str, now: float, *, yielded_at: float, has_untested_backups: bool) -> None:
-        """Note that this host has replaced a failing master. yielded_at: when it last was such a master itself."""
+        """Begin a hold, because this host has replaced a failing master. yielded_at: when it last yielded as one."""
         has_failed_lately = now < yielded_at + MAX_HOLD + WELL_TIME
         self.current[name] = Hold(now, is_second_try=has_failed_lately or has_untested_backups)
         self._down_at[name] = now
 
     def follow(self, verdicts: Mapping[str, bool], now: float) -> None:
-        """Take the present state of all checks, and end the holds whose time is over."""
-        self._down_at.update((name, now) for name in self.current if not verdicts.get(name))
-        self.current = {
-            name: hold
-            for name, hold in self.current.items()
-            if name in verdicts and now < min(self._down_at[name] + WELL_TIME, hold.taken_at + MAX_HOLD)
-        }
+        """End the holds whose time is over, or whose check is gone. verdicts: whether each check is up."""
+        for name, hold in list(self.current.items()):
+            if not verdicts.get(name):
+                self._down_at[name] = now
+            ends_at = min(self._down_at[name] + WELL_TIME, hold.taken_at + MAX_HOLD)
+            if name not in verdicts or now >= ends_at:
+                del self.current[name]
 
     def note_failures(self, name: str, of_conditions: Sequence[Failures]) -> None:
-        """Remember if a check with a hold has begun to fail with the takeover."""
-        if any(map(self.current[name].is_prompt, of_conditions)):
-            self.current[name] = self.current[name]._replace(failed_promptly=True)
+        """Set `failed_promptly` in the hold of a check if one of its conditions has begun to fail with the takeover."""
+        hold = self.current[name]
+        for failures in of_conditions:
+            if failures.spell >= _MIN_FAILURES and failures.spell_since <= hold.taken_at + ONSET_TIME:
+                self.current[name] = hold._replace(failed_promptly=True)
 
 
 def parse_holds(value: Any) -> dict[str, Hold]:
     """Read `Holds.current` from its JSON. Raises ValueError or TypeError if that has another form."""
     return {
-        name: Hold(float(at), bool(is_second), bool(is_prompt)) for name, (at, is_second, is_prompt) in value.items()
+        name: Hold(float(taken_at), bool(is_second), bool(is_prompt))
+        for name, (taken_at, is_second, is_prompt) in value.items()
     }

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lets the check of a running application rest, while the kernel is asked at each interval whether its port is open.
 
+A *rest* is a pause of several intervals between two attempts, and a *look* is one such question to the kernel.
 An application logs each connection, and may start a process for it. Whatever the kernel says, only a real attempt can
 fail a check: any doubt just ends the rest. A host whose kernel cannot tell therefore has an attempt at each interval.
 """
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class _Rest(NamedTuple):
-    """until: when the next attempt is due. is_fresh: the kernel has not been asked since the last one."""
+    """until: when the next attempt is due. is_fresh: there has been no look since the last attempt."""
 
     task: Task[Any]
     until: float
@@ -40,13 +41,13 @@ class Rests:
         self._rests: dict[Key, _Rest] = {}
 
     def begin(self, key: Key, task: Task[Any], pause: float) -> None:
-        """Put off the next attempt of a check that has just got a response, unless its application is slow already."""
+        """Put off the next attempt of a check until `pause` after the last began, unless the application is slow."""
         last, interval = task.last, task.schedule.delay_loop
         if last is None or last.duration >= interval or pause <= interval:
             return
         began = last.at - last.duration
         self._rests[key] = _Rest(task, began + pause - interval / 2)  # the look that is nearest to the end
-        _move_attempt(task, began + pause + interval)
+        _move_attempt(task, began + pause + interval)  # in case no look ends the rest
 
     def look(self, key: Key, now: float) -> bool:
         """Ask the kernel about the port of a check that rests, or end its rest. Returns whether it still rests."""
@@ -70,24 +71,28 @@ class Rests:
         self._rests.clear()
 
     def _ask_now(self, task: Task[Any]) -> None:
-        """Begin an attempt that ends when it would have without the rest: the application may have hung meanwhile."""
+        """Begin an attempt that times out as early as without the rest, in which the application may have hung."""
         _move_attempt(task, 0.0)
-        last = task.last
-        awaits_response = not isinstance(task.check, TcpCheck) and not trusts_silence(task.check)
-        if last is not None and awaits_response:
-            deadline = last.at + task.schedule.delay_loop + task.check.endpoint.timeout
-            if deadline > self._loop.now() + task.schedule.delay_loop:  # or this process has stalled
-                self._loop.wake(("overdue", task), deadline, functools.partial(_give_up, task, last.at))
+        last, interval = task.last, task.schedule.delay_loop
+        needs_only_open_port = isinstance(task.check, TcpCheck) or trusts_silence(task.check)
+        if last is None or needs_only_open_port:
+            return
+        deadline = last.at + interval + task.check.endpoint.timeout
+        leaves_time_to_respond = deadline > self._loop.now() + interval  # not if this process has stalled
+        if leaves_time_to_respond:
+            self._loop.wake(("overdue", task), deadline, functools.partial(_give_up, task, last.at))
 
 
 def _move_attempt(task: Task[Any], due: float) -> None:
+    """Let the next attempt of a task begin at `due`."""
     task.state = task.state._replace(due=due)
     task.wait()
 
 
 def _give_up(task: Task[Any], answered_at: float, now: float) -> None:
     """Fail the running attempt of a check that has had no result since `answered_at`."""
-    is_retired, is_unanswered = task not in task.siblings, task.last is not None and task.last.at == answered_at
+    is_retired = task not in task.siblings
+    is_unanswered = task.last is not None and task.last.at == answered_at
     if is_unanswered and not is_retired and task.started is not None:
         text = f"silence within {now - task.started:.1f} s"
         task.abandon()

@@ -9,7 +9,7 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from ..checks.protocols.http import HttpCheck
-from .responses_io import Responses
+from .ports_io import Responses
 
 if TYPE_CHECKING:
     from ..plan.track_checks import NetworkCondition, TrackCheck
@@ -22,15 +22,15 @@ _WEB_PORTS = (80, 443)
 
 
 class Slowness:
-    """The conditions whose last attempt has timed out, by the keys of their owner."""
+    """The conditions whose last attempt has timed out, by the tracker's keys."""
 
     def __init__(self) -> None:
         self.pages: set[Hashable] = set()
-        """Those that need a request with LATE_TIMEOUT."""
+        """The HTTP conditions that need a second request with LATE_TIMEOUT."""
         self._responses: dict[Hashable, Responses] = {}
 
     def on_timeout(self, key: Hashable, plan: TrackCheck, condition: NetworkCondition) -> None:
-        """Note a timeout. It says nothing more about a role if the page responds later."""
+        """Add an HTTP check of health to `pages`. For a check of a role, a late response would say nothing more."""
         if plan.is_of_health and isinstance(condition.check, HttpCheck):
             self.pages.add(key)
 
@@ -40,10 +40,10 @@ class Slowness:
         self._responses.pop(key, None)
 
     def has_responses(self, key: Hashable, plan: TrackCheck, condition: NetworkCondition, now: float) -> bool:
-        """Return whether the application has responded to a client since the last such question."""
+        """Return whether the application has responded to a client since the last call for this condition."""
         if key not in self._responses:
-            usual = _WEB_PORTS if isinstance(condition.check, HttpCheck) else ()
-            ports = {condition.port, plan.client_port, *usual} - {0}
+            web_ports = _WEB_PORTS if isinstance(condition.check, HttpCheck) else ()
+            ports = {condition.port, plan.client_port, *web_ports} - {0}
             self._responses[key] = Responses({ip_address(vip).packed for vip in plan.vips}, ports)
         return self._responses[key].has_responded(now)
 

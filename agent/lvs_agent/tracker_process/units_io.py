@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import math
 import os
+import re
 import select
 import socket
 from typing import TYPE_CHECKING, Any, Callable
@@ -34,18 +35,15 @@ TRUST_TIME = 2.0
 """Seconds for which a unit counts as running without a signal. A systemd that hangs sends none."""
 DAEMON_TIME = 0.5
 """Seconds after which a unit's process counts as its daemon. One that `su` starts leaves the unit before that."""
-_OF_SERVICE = ("Type", "ExecStart", "ExecStop", "ExecMainCode", "TasksCurrent")
+_SERVICE_PROPERTIES = ("Type", "ExecStart", "ExecStop", "ExecMainCode", "TasksCurrent")
 _SYSTEMD = "org.freedesktop.systemd1"
 _MANAGER = DBusAddress("/org/freedesktop/systemd1", _SYSTEMD, f"{_SYSTEMD}.Manager")
 
 
 def object_path(unit: str) -> str:
-    """The path of a unit's object (sd_bus_path_encode(3))."""
-    label = "".join(
-        chr(byte) if bytes([byte]).isalpha() or (position and bytes([byte]).isdigit()) else f"_{byte:02x}"
-        for position, byte in enumerate(unit.encode())
-    )
-    return f"/org/freedesktop/systemd1/unit/{label}"
+    """Return the D-Bus path of a unit. All but letters and later digits is escaped, as in sd_bus_path_encode(3)."""
+    label = re.sub(rb"^[0-9]|[^A-Za-z0-9]", lambda match: b"_" + match[0].hex().encode(), unit.encode())
+    return f"/org/freedesktop/systemd1/unit/{label.decode()}"
 
 
 def _format_property(value: Any) -> str:
@@ -58,17 +56,18 @@ def _format_property(value: Any) -> str:
 class Units:
     """One connection to systemd, made when it is needed. `error` says why the last one failed."""
 
-    def __init__(self, loop: Loop, seen: SeenDaemons) -> None:
+    def __init__(self, loop: Loop, seen_daemons: SeenDaemons) -> None:
         self.error = ""
         self.lone: list[str] = []
         """The units beside which no port, process or script is tracked."""
         self._states: dict[str, str] = {}
-        self._loop, self._seen = loop, seen
+        self._loop, self._seen_daemons = loop, seen_daemons
         self._socket: socket.socket | None = None
         self._authenticator, self._parser = Authenticator(), Parser()
-        self._queued = b""
+        self._unsent = b""
         self._serial = 0
-        self._waiting: dict[int, Callable[[Message], None]] = {}
+        self._reply_handlers: dict[int, Callable[[Message], None]] = {}
+        """By the serial number of the call."""
         self._last_activity_at = 0.0
         self._is_subscribed = False
         self._is_watched: dict[str, bool] = {}
@@ -77,14 +76,14 @@ class Units:
         """By unit, the last state and until when it holds."""
         self._pending: dict[str, tuple[float, list[Callable[[str], None]]]] = {}
         """By unit, since when systemd is being asked, and who waits for the result."""
-        self._signals = 0
+        self._signal_count = 0
         self._daemon_since: dict[str, float] = {}
 
     def ask(self, unit: str, answer: Callable[[str], None]) -> None:
         """Call `answer` with the unit's state, as daemons.py judges it; never, if systemd does not respond."""
-        known, until = self._running.get(unit, ("", 0.0))
-        if self._loop.now() < until:
-            answer(known)
+        cached_state, trusted_until = self._running.get(unit, ("", 0.0))
+        if self._loop.now() < trusted_until:
+            answer(cached_state)
             return
         began_at, answers = self._pending.get(unit, (-math.inf, []))
         if self._loop.now() - began_at <= RECONNECT_AFTER:  # further questions would only keep a slow systemd busy
@@ -93,36 +92,42 @@ class Units:
             self._examine(unit, [answer])
 
     def _examine(self, unit: str, answers: list[Callable[[str], None]]) -> None:
-        """Put the questions of daemons.py to systemd one after another, and give the resulting state to `answers`."""
+        """Ask systemd for each property that `daemons.examine` wants, and call `answers` with the resulting state."""
         self._pending[unit] = self._loop.now(), answers
-        questions, signals = daemons.examine(unit, self._seen.has), self._signals
-        was_watched: dict[str, bool] = {}
+        questions, signals_before = daemons.examine(unit, self._seen_daemons.has), self._signal_count
+        was_watched: dict[str, bool] = {}  # by asked unit, at its first question
 
-        def put(question: daemons.Question) -> None:
-            was_watched.setdefault(question[0], self._is_watched.get(question[0], False))
-            self._get(*question, on_value)
+        def ask_systemd(asked_unit: str, property_name: str) -> None:
+            was_watched.setdefault(asked_unit, self._is_watched.get(asked_unit, False))
+            self._get(asked_unit, property_name, on_value)
 
         def on_value(value: str) -> None:
             try:
-                put(questions.send(value))
+                ask_systemd(*questions.send(value))
             except StopIteration as end:
-                is_current = all(was_watched.values()) and signals == self._signals
-                self._keep_result(unit, end.value, list(was_watched), is_current=is_current)
+                result: daemons.Result = end.value
+                is_current = all(was_watched.values()) and signals_before == self._signal_count
+                self._keep_result(unit, result, list(was_watched), is_current=is_current)
                 self._pending.pop(unit, None)
                 for answer in answers:
-                    answer(end.value.state)
+                    answer(result.state)
 
-        put(next(questions))
+        ask_systemd(*next(questions))
 
     def _keep_result(self, unit: str, result: daemons.Result, asked: list[str], *, is_current: bool) -> None:
-        """Record the daemons, and spare further questions while signals would tell of a change in the asked units."""
-        now, self._states[unit] = self._loop.now(), result.state
-        since = self._daemon_since[unit] = min(now, self._daemon_since.get(unit, now)) if result.daemons else math.inf
-        is_young = bool(result.daemons) and now - since < DAEMON_TIME
+        """Store a unit's state. If the unit runs, record its daemons, cache the state, and request signals.
+
+        asked: the units whose properties gave the result. is_current: none of them can have changed meanwhile.
+        """
+        now = self._loop.now()
+        self._states[unit] = result.state
+        if not result.daemons:
+            self._daemon_since.pop(unit, None)
+        is_young = bool(result.daemons) and now - self._daemon_since.setdefault(unit, now) < DAEMON_TIME
         if is_young or result.state not in (*daemons.RUNNING_STATES, daemons.ENDED):
             return
         for name in result.daemons:
-            self._seen.add(name)
+            self._seen_daemons.add(name)
         if is_current:
             self._running[unit] = result.state, now + TRUST_TIME
         for name in asked:
@@ -147,48 +152,52 @@ class Units:
         self._is_watched[unit] = False
         self._get(unit, "Id", on_name)
 
-    def _get(self, unit: str, name: str, answer: Callable[[str], None]) -> None:
-        interface = "Service" if name in _OF_SERVICE else "Unit"
-        question = Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.{interface}")).get(name)
+    def _get(self, unit: str, property_name: str, answer: Callable[[str], None]) -> None:
+        """Ask for a property of a unit, and call `answer` with its value as text."""
+        interface = "Service" if property_name in _SERVICE_PROPERTIES else "Unit"
+        question = Properties(DBusAddress(object_path(unit), _SYSTEMD, f"{_SYSTEMD}.{interface}")).get(property_name)
         self._call(question, lambda reply: answer(_format_property(reply.body[0][1])))
 
     def _call(self, message: Message, on_reply: Callable[[Message], None]) -> None:
-        if self._waiting and self._loop.now() - self._last_activity_at > RECONNECT_AFTER:
+        """Send a method call, over a new connection if there is none or the present one is silent."""
+        if self._reply_handlers and self._loop.now() - self._last_activity_at > RECONNECT_AFTER:
             self._close("no answer")
-        if not self._waiting:
+        if not self._reply_handlers:
             self._last_activity_at = self._loop.now()
         try:
             if self._socket is None:
                 self._connect()
             self._send(message)
-            self._waiting[self._serial] = on_reply
+            self._reply_handlers[self._serial] = on_reply
         except (OSError, RuntimeError) as error:  # jeepney raises RuntimeError for an address that it cannot use
             self._close(str(error))
 
     def _connect(self) -> None:
+        """Connect to the system bus and subscribe to systemd's signals. Without a bus, use systemd's own socket."""
         bus = find_system_bus()
-        direct = not bus.startswith("\0") and not os.path.exists(bus)
+        has_bus = bus.startswith("\0") or os.path.exists(bus)  # an abstract socket has no file
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
-        self._socket.connect(PRIVATE_SOCKET if direct else bus)
-        self._authenticator, self._parser, self._queued = Authenticator(), Parser(), BEGIN
+        self._socket.connect(bus if has_bus else PRIVATE_SOCKET)
+        self._authenticator, self._parser, self._unsent = Authenticator(), Parser(), BEGIN
         self._socket.sendall(self._authenticator.data_to_send())
         self._loop.watch(self._socket.fileno(), select.EPOLLIN, self._receive)
-        if not direct:
+        if has_bus:
             self._send(DBus().Hello())
             self._send(new_method_call(_MANAGER, "Subscribe"))
-            self._waiting[self._serial] = self._on_subscribed
+            self._reply_handlers[self._serial] = self._on_subscribed
 
     def _on_subscribed(self, _reply: Message) -> None:
         self._is_subscribed = True
 
     def _send(self, message: Message) -> None:
         self._serial = self._serial % 0xFFFFFFFF + 1
-        self._queued += message.serialise(serial=self._serial)
+        self._unsent += message.serialise(serial=self._serial)
         self._flush()
 
     def _flush(self) -> None:
-        if self._socket is not None and self._queued and self._authenticator.authenticated:
-            self._queued = self._queued[self._socket.send(self._queued) :]
+        if self._socket is not None and self._unsent and self._authenticator.authenticated:
+            sent_bytes = self._socket.send(self._unsent)
+            self._unsent = self._unsent[sent_bytes:]
 
     def _receive(self, _events: int) -> None:
         try:
@@ -207,23 +216,24 @@ class Units:
             self._close(str(error))
 
     def _handle(self, message: Message) -> None:
+        """Pass a reply to its handler, or note its error. Any signal makes all cached states invalid."""
         if message.header.message_type is MessageType.signal:
             self._running.clear()
-            self._signals += 1
-        answer = self._waiting.pop(message.header.fields.get(HeaderFields.reply_serial), None)
-        if answer is None:
+            self._signal_count += 1
+        on_reply = self._reply_handlers.pop(message.header.fields.get(HeaderFields.reply_serial), None)
+        if on_reply is None:
             return
         self._last_activity_at = self._loop.now()
         if message.header.message_type is MessageType.method_return:
             self.error = ""
-            answer(message)
+            on_reply(message)
         else:
             self._pending.clear()
             self.error = str(message.body[0] if message.body else message.header.fields.get(HeaderFields.error_name))
 
     def _close(self, reason: str) -> None:
         self.error = reason
-        self._waiting.clear()
+        self._reply_handlers.clear()
         self._pending.clear()
         self._is_subscribed, self._is_watched, self._running = False, {}, {}
         if self._socket is not None:

@@ -1,6 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict of each vrrp_track_check from the results of its conditions. Pure."""
+"""The verdict of each vrrp_track_check from the results of its conditions. Pure.
+
+A *condition* is one part of a check: a network check, a unit or a quorum. Its `score` counts `rise` and `fall`, and
+its `grade` (vrrp/fitness.py) says whether a failure has lasted. rests.py explains rests, and hold.py holds.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ from ..memory import match_predecessors
 from ..plan.track_checks import CONNECTION_PAUSE, NetworkCondition, PageCondition, QuorumCondition
 from ..primary_evidence import Lineage, Role, TrackedRole
 from ..vrrp import track
-from ..vrrp.fitness import Attempt, Fitness, Grade, Symptom, begin_grade, grade_attempt, load_grade
+from ..vrrp.fitness import Attempt, Fitness, Grade, Patience, Symptom, begin_grade, grade_attempt, load_grade
 from .hold import Failures, Hold
 
 if TYPE_CHECKING:
@@ -25,9 +29,23 @@ if TYPE_CHECKING:
 SILENCE_LIMIT = 30.0
 """Seconds after which a missing answer of systemd or of the checker counts as a failure. A `systemctl daemon-reload`
 or a restart of the checker says nothing about the service, and must not move an address."""
-PLAIN_SUCCESS = Outcome(True, "")
 TIMEOUTS = (FailureKind.SILENT, FailureKind.UNREACHABLE)
 """The failures of a slow application. One with a full queue does not even complete the handshake."""
+
+
+class Result(NamedTuple):
+    """One result of a condition. Its flags are those of `ConditionState` and `Failures`."""
+
+    text: str
+    success: bool
+    unchecked: bool = False
+    says_replica: bool = False
+    is_refusal: bool = False
+    """The failure shows that the application does not run."""
+    role: Role = Role.DENIES
+    outcome: Outcome = Outcome(True, "")
+    """Only a network check sets it."""
+    has_responses: bool = False
 
 
 class ConditionState(NamedTuple):
@@ -46,24 +64,24 @@ class ConditionState(NamedTuple):
     role: Role = Role.UNKNOWN
     """What the last failure says of the role."""
     last_success: Outcome | None = None
-    """The last one of this process, which says what kind of primary the server is."""
+    """The outcome of the last success in this process. It says what kind of primary the server is."""
     lineage: Lineage | None = None
-    """The last one that the server has told, until its condition is down without one."""
+    """What the server has last said of its data. It is dropped when the condition is down without a new one."""
     failure_kind: FailureKind | None = None
-    """That of the last failure that this process has seen."""
+    """The kind of the last failure; None if this process has seen none."""
     remedy: str = ""
-    """For the way in which the last attempt has failed, if that is known."""
+    """The advice for the user if the last attempt has failed in a known way."""
     rested: int = 0
     """The intervals since the last result that `score` has counted."""
 
     @property
     def is_steady(self) -> bool:
-        """Whether it passes, and has nothing left to prove after a failure."""
+        """Whether the condition passes, and has nothing left to prove after a failure."""
         return self.grade.fitness is Fitness.FIT and self.score.verdict is True
 
     @property
     def is_down(self) -> bool:
-        """Whether it has a verdict, and that is a failure."""
+        """Whether the condition has a verdict, and that is a failure."""
         return self.score.verdict is False
 
     @property
@@ -108,79 +126,35 @@ class Verdicts:
                 self.verdicts[name] = old_verdicts[old_name]
             for condition in plan.conditions:
                 grade = self._carried_grades.get(identify_condition(name, plan, condition))
-                first = _begin_condition(plan, condition, self.verdicts.get(name), grade, now)
-                state = old_states.get(old_name, {}).get(condition, first)
+                initial_state = _begin_condition(plan, condition, self.verdicts.get(name), grade, now)
+                state = old_states.get(old_name, {}).get(condition, initial_state)
                 score = track.carry_over(state.score, plan.find_rise(condition), plan.find_fall(condition))
                 self._states[name][condition] = state._replace(score=score)
         self._plans, self._carried_grades = plans, {}
 
-    def record(
-        self,
-        name: str,
-        condition: Condition,
-        text: str,
-        now: float,
-        *,
-        success: bool,
-        unchecked: bool = False,
-        says_replica: bool = False,
-        is_refusal: bool = False,
-        role: Role = Role.DENIES,
-        outcome: Outcome = PLAIN_SUCCESS,
-        has_responses: bool = False,
-    ) -> None:
-        """Count a result. is_refusal: the failure shows that the application does not run. role: of a failure.
-
-        has_responses: as in `Failures`. A rest between two equal results counts as more of them, so that `rise` and
-        `fall` take as long as without it.
-        """
+    def record(self, name: str, condition: Condition, result: Result, now: float) -> None:
+        """Count a result of one condition, and update the verdict of its check."""
         before = self._states.get(name, {}).get(condition)
         if before is None:
             return  # removed by a reload
         plan, states = self._plans[name], self._states[name]
-        is_back_from_errors = success and before.has_just_failed and not before.was_refused
-        if is_back_from_errors and plan.needs_second_success(condition):
+        is_back_from_errors = result.success and before.has_just_failed and not before.was_refused
+        if is_back_from_errors and plan.needs_second_success(condition):  # `rested` lets it count with the next one
             states[condition] = before._replace(failures=before.failures.after_success(now), rested=1)
             return
-        is_like_last = success != before.has_just_failed
-        count, score = 1 + before.rested if is_like_last else 1, before.score
-        for _result in range(count):
-            score = track.after_result(score, success=success)
-        after = before._replace(is_stale=False, rested=0)
-        if success:
-            attempt = Attempt.PASSED
-            after = after._replace(
-                failures=before.failures.after_success(now),
-                says_replica=says_replica or (before.says_replica and not score.up),
-                last_success=outcome,
-                lineage=outcome.lineage,
-            )
-        else:
-            attempt, is_timeout = Attempt.REFUSED if is_refusal else Attempt.FAILED, outcome.kind in TIMEOUTS
-            after = after._replace(
-                failures=before.failures.after_failure(count, is_timeout=is_timeout, has_responses=has_responses),
-                says_replica=says_replica,
-                role=role,
-                lineage=outcome.lineage or (before.lineage if score.up else None),
-                failure_kind=outcome.kind,
-            )
         patience = plan.find_patience(condition, was_slow=before.may_have_timed_out)
-        grade = grade_attempt(before.grade, attempt, patience, now, is_up=score.up)
-        remedy = "" if outcome.ok or says_replica else suggest_remedy(outcome.kind, outcome.status)
-        states[condition] = after._replace(
-            score=score, grade=grade, text=text, remedy=remedy, answered_at=now, unchecked=unchecked
-        )
+        states[condition] = _count_result(before, result, patience, now)
         if any(state.is_down for state in states.values()):
             self.verdicts[name] = False
         elif all(state.score.verdict for state in states.values()):
             self.verdicts[name] = True
 
-    def is_routine(self, name: str, condition: Condition, text: str, outcome: Outcome) -> bool:
-        """Return whether a success with this text and outcome would change nothing but times."""
+    def is_routine(self, name: str, condition: Condition, result: Result) -> bool:
+        """Return whether a result only repeats the last success, and so would change nothing but times."""
         before = self._states.get(name, {}).get(condition)
-        if before is None or not before.is_steady or before.is_stale:
+        if not result.success or before is None or not before.is_steady or before.is_stale:
             return False
-        return (text, outcome) == (before.text, before.last_success)
+        return result.text == before.text and result.outcome == before.last_success
 
     def record_late(self, name: str, condition: Condition, outcome: Outcome, seconds: float) -> None:
         """Note a response that came after the check's timeout. It tells a slow application from a broken one.
@@ -199,7 +173,8 @@ class Verdicts:
         """Note that there was no answer, which is a failure only after SILENCE_LIMIT."""
         before = self._states[name][condition]
         if now - before.answered_at >= SILENCE_LIMIT:
-            self.record(name, condition, text, before.answered_at, success=False, unchecked=True, role=Role.NOT_ASKED)
+            failure = Result(text, success=False, unchecked=True, role=Role.NOT_ASKED)
+            self.record(name, condition, failure, before.answered_at)
         else:
             self._states[name][condition] = before._replace(text=text)
 
@@ -210,7 +185,10 @@ class Verdicts:
             self._states[name][condition] = before._replace(text=text, is_stale=True, says_replica=False)
 
     def record_rest(self, name: str, condition: Condition, now: float) -> None:
-        """Note that a condition rests with its port open. A success lasts, or the rest would come off yield_after."""
+        """Note an interval in which a condition has rested with its port open.
+
+        A steady condition counts as passing now, or the rest would shorten yield_after.
+        """
         before = self._states[name][condition]
         if before.is_steady:
             failures, grade = before.failures._replace(passed_at=now), before.grade._replace(passed_at=now)
@@ -233,9 +211,9 @@ class Verdicts:
             return 0.0
         if not state.has_just_failed or state.grade.fitness >= Fitness.FAILING:
             return pause
-        until_lasted = state.grade.passed_at + plan.patience.failure - now
-        until_down = (plan.fall - state.failures.attempts) * plan.interval
-        return min(pause, max(until_lasted, until_down))
+        until_yield_after = state.grade.passed_at + plan.patience.failure - now
+        until_fall = (plan.fall - state.failures.attempts) * plan.interval
+        return min(pause, max(until_yield_after, until_fall))
 
     def list_unchecked(self) -> frozenset[str]:
         """Return the checks with a condition that is down, or keeps an old verdict, because it cannot be tested."""
@@ -246,7 +224,7 @@ class Verdicts:
         )
 
     def list_symptoms(self, bound_to_vip: Container[str]) -> dict[str, Symptom]:
-        """Return how each check fails that is down. bound_to_vip: those that only a master can test."""
+        """Return the symptom of each check that is down. bound_to_vip: the checks that only a master can test."""
         down = (name for name, is_up in self.verdicts.items() if not is_up)
         return {name: self._find_symptom(name, is_bound_to_vip=name in bound_to_vip) for name in down}
 
@@ -272,8 +250,9 @@ class Verdicts:
         return [state.failures for state in self._states[name].values()]
 
     def is_held(self, name: str, hold: Hold) -> bool:
-        """Return whether a check has failed for long enough to move the VIP, and its hold keeps the VIP here."""
-        failing = {each: state for each, state in self._states[name].items() if state.grade.fitness >= Fitness.FAILING}
+        """Return whether a check has failed for long enough to move the VIP, but its hold keeps the VIP here."""
+        states = self._states[name]
+        failing = {condition: state for condition, state in states.items() if state.grade.fitness >= Fitness.FAILING}
         return bool(failing) and all(
             isinstance(condition, NetworkCondition)
             and state.grade.fitness is not Fitness.DEAD
@@ -283,7 +262,10 @@ class Verdicts:
 
     def list_remedies(self) -> dict[str, str]:
         """Return what repairs each check whose last attempt has failed."""
-        return {name: state.remedy for name, own in self._states.items() for state in own.values() if state.remedy}
+        remedies: dict[str, str] = {}
+        for name, states in self._states.items():
+            remedies.update((name, state.remedy) for state in states.values() if state.remedy)
+        return remedies
 
     def list_replicas(self) -> frozenset[str]:
         """Return the checks that are down only by the response of a replica: no_row_is_standby, standby_status."""
@@ -299,7 +281,10 @@ class Verdicts:
         return {name: self._find_role(name, timeout) for name, timeout in timeouts.items() if timeout is not None}
 
     def _find_role(self, name: str, timeout: float) -> TrackedRole:
-        """Return the role by the conditions that are down. A verdict that is only carried over claims no role."""
+        """Return what a check with one_primary says of this host's role in its database.
+
+        The conditions that are down decide. The host claims to be primary only if each has passed in this process.
+        """
         states = self._states[name].values()
         down = [state for state in states if state.is_down]
         successes = [state.last_success for state in states if state.last_success is not None]
@@ -327,7 +312,7 @@ class Verdicts:
         }
 
     def describe(self, name: str) -> str:
-        """Return the last result of each condition, those that are down first. A failure hides an old success."""
+        """Return the last text of each condition, those that are down first. A failure hides much older successes."""
         plan, states = self._plans[name], self._states[name]
         failed_at = max((state.answered_at for state in states.values() if state.is_down), default=-math.inf)
         down: list[str] = []
@@ -341,7 +326,7 @@ class Verdicts:
 
 
 def identify_condition(name: str, plan: TrackCheck, condition: Condition) -> str:
-    """Return what the next process knows a condition by."""
+    """Return the key under which the state of a condition is stored for the next process."""
     return f"{name} {plan.conditions.index(condition)} {condition.label}"
 
 
@@ -361,6 +346,7 @@ def select_quorums(plans: Mapping[str, TrackCheck]) -> dict[str, TrackCheck]:
 
 
 def _list_traits(plans: Mapping[str, TrackCheck]) -> dict[str, tuple[Condition, ...]]:
+    """Return the conditions of each check, by which a renamed check is recognized."""
     return {name: plan.conditions for name, plan in plans.items()}
 
 
@@ -370,9 +356,43 @@ def _begin_condition(
     """Return the state of a condition without results, from its check's earlier verdict and its own earlier grade."""
     rise, fall = plan.find_rise(condition), plan.find_fall(condition)
     if verdict:
-        score = track.Hysteresis(rise, fall, rise + fall - 1, verdict=True)
+        score = track.Hysteresis(rise, fall, rise + fall - 1, verdict=True)  # the highest score
     else:
         score = track.begin(rise, fall, init_fail=plan.init_fail or verdict is False)
     if grade is None or score.verdict is None:
         grade = begin_grade(now, is_up=score.verdict)
     return ConditionState(score, "", now, grade, Failures(now))
+
+
+def _count_result(before: ConditionState, result: Result, patience: Patience, now: float) -> ConditionState:
+    """Return the state of a condition after a result.
+
+    A rest between two equal results counts as more of them, so that `rise` and `fall` take as long as without it.
+    """
+    has_just_passed = not before.has_just_failed
+    count = 1 + before.rested if result.success == has_just_passed else 1
+    score, outcome = before.score, result.outcome
+    for _interval in range(count):
+        score = track.after_result(score, success=result.success)
+    if result.success:
+        attempt = Attempt.PASSED
+        after = before._replace(
+            failures=before.failures.after_success(now),
+            says_replica=result.says_replica or (before.says_replica and not score.up),
+            last_success=outcome,
+            lineage=outcome.lineage,
+        )
+    else:
+        attempt = Attempt.REFUSED if result.is_refusal else Attempt.FAILED
+        is_timeout = outcome.kind in TIMEOUTS
+        after = before._replace(
+            failures=before.failures.after_failure(count, is_timeout=is_timeout, has_responses=result.has_responses),
+            says_replica=result.says_replica,
+            role=result.role,
+            lineage=outcome.lineage or (before.lineage if score.up else None),
+            failure_kind=outcome.kind,
+        )
+    grade = grade_attempt(before.grade, attempt, patience, now, is_up=score.up)
+    remedy = "" if outcome.ok or result.says_replica else suggest_remedy(outcome.kind, outcome.status)
+    after = after._replace(text=result.text, unchecked=result.unchecked, remedy=remedy, answered_at=now)
+    return after._replace(score=score, grade=grade, is_stale=False, rested=0)

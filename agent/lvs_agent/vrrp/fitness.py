@@ -98,22 +98,25 @@ def grade_attempt(before: Grade, attempt: Attempt, patience: Patience, now: floa
     if attempt is Attempt.FAILED:
         has_lasted = not is_up and now - before.passed_at >= patience.failure
         return before._replace(fitness=Fitness.FAILING if has_lasted else Fitness.UNSTEADY, was_down=not is_up)
-    if not is_up:
+    if not is_up:  # it has passed, but not yet `rise` times
         return before._replace(fitness=Fitness.RESTARTING) if before.fitness is Fitness.DEAD else before
     # Only a failure long enough for a master to yield needs a wait. After each blip, the wait would never end on a host
     # with an occasional error, and a master that hangs would keep the VIP.
     was_long = before.was_down and now - before.passed_at >= patience.failure
     steady_at = now + patience.recovery if was_long else before.steady_at
-    return Grade(Fitness.UNSTEADY if now < steady_at else Fitness.FIT, now, steady_at, False, before.refused_at)
+    fitness = Fitness.UNSTEADY if now < steady_at else Fitness.FIT
+    return before._replace(fitness=fitness, passed_at=now, steady_at=steady_at, was_down=False)
 
 
 def _grade_refusal(before: Grade, patience: Patience, now: float, *, is_up: bool) -> Grade:
-    """An application that systemd restarts at once never fails `fall` times in a row, but breaks all connections.
+    """Return the grade after a refusal: RESTARTING at first, and DEAD once the check is down or in a crash loop.
 
+    An application that systemd restarts at once never fails `fall` times in a row, but breaks all connections.
     So a second outage soon after the first counts at once, and the host is no better than others until it stays up.
     """
     has_passed_since = before.passed_at > before.refused_at
-    if patience.failure and has_passed_since and now - before.refused_at < CRASH_LOOP:
+    is_crash_loop = has_passed_since and now - before.refused_at < CRASH_LOOP
+    if is_crash_loop and patience.failure > 0:
         return before._replace(fitness=Fitness.DEAD, refused_at=now, steady_at=now + patience.recovery)
     is_dead = not is_up or before.fitness is Fitness.DEAD
     return before._replace(fitness=Fitness.DEAD if is_dead else Fitness.RESTARTING, refused_at=now)
@@ -131,14 +134,15 @@ def scale_skew(fitness: Fitness, *, is_master_dead: bool) -> float:
 
 
 def dump_grade(grade: Grade) -> tuple[object, ...]:
-    """Return a record for the next process. While attempts pass, it leaves out their time, and so does not change."""
-    is_passing = grade.fitness is Fitness.FIT or grade.steady_at > grade.passed_at > grade.refused_at
+    """Return a record for the next process. While attempts pass, `passed_at` is None, so the record stays the same."""
+    is_recovering = grade.refused_at < grade.passed_at < grade.steady_at
     is_up = grade.passed_at > -math.inf and not grade.was_down
-    return (grade.fitness, None if is_passing and is_up else grade.passed_at, *grade[2:])
+    is_passing = is_up and (grade.fitness is Fitness.FIT or is_recovering)
+    return grade.fitness, None if is_passing else grade.passed_at, grade.steady_at, grade.was_down, grade.refused_at
 
 
 def load_grade(record: Any, now: float) -> Grade:
-    """Read such a record. Raises ValueError or TypeError if it has another form."""
+    """Read a record of `dump_grade`. Raises ValueError or TypeError if it has another form."""
     fitness, passed_at, steady_at, was_down, refused_at = record
     passed_at = now if passed_at is None else float(passed_at)
     return Grade(Fitness(fitness), passed_at, float(steady_at), bool(was_down), float(refused_at))

@@ -36,7 +36,10 @@ class Traffic:
         self._retired: list[socket.socket] = []
 
     def await_frame(self, interface: str, on_frame: Callable[[], None]) -> None:
-        """Call back once, in place of an earlier callback; at once if the interface cannot be watched."""
+        """Call `on_frame` at the interface's next unicast frame, or at once if the interface cannot be watched.
+
+        This replaces an earlier callback for the interface.
+        """
         self._retire(interface)
         try:
             self._sockets[interface] = sock = _open_socket(interface)
@@ -55,6 +58,7 @@ class Traffic:
         self._loop.watch(sock.fileno(), select.EPOLLIN, read)
 
     def _retire(self, interface: str) -> None:
+        """Stop reading the socket of an interface, and queue it to be closed later."""
         sock = self._sockets.pop(interface, None)
         if sock is not None:
             self._loop.forget(sock.fileno())

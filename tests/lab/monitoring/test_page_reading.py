@@ -27,7 +27,7 @@ from test_status_page import make_status, server, service, vrrp
 from lvs_agent.monitoring.page import frame_io
 from lvs_agent.monitoring.page.view import View
 from lvs_agent.plan.track_checks import TrackCheck, UnitCondition
-from lvs_agent.tracker_process.verdicts import Verdicts
+from lvs_agent.tracker_process.verdicts import Result, Verdicts
 
 pytestmark = pytest.mark.netns(limit=300)
 DOWN = {"text": "refused", "ok": False, "alive": False, "weight": None, "reasons": ["down"]}
@@ -91,10 +91,10 @@ def test_a_failure_is_shown_without_an_old_success(tab):
     resting, failing = UnitCondition("page"), UnitCondition("haproxy.service")
     verdicts = Verdicts({})
     verdicts.configure({"web": TrackCheck((resting, failing), 1.0, 1, 1, False, None)}, 0.0)
-    verdicts.record("web", resting, "HTTP status code 200", 1.0, success=True)
-    verdicts.record("web", failing, "inactive", 2.0, success=False)
+    verdicts.record("web", resting, Result("HTTP status code 200", success=True), 1.0)
+    verdicts.record("web", failing, Result("inactive", success=False), 2.0)
     assert "200" in verdicts.describe("web")
-    verdicts.record("web", failing, "inactive", 20.0, success=False)
+    verdicts.record("web", failing, Result("inactive", success=False), 20.0)
     routers = vrrp()
     routers["instances"]["WEB"]["tracked"][0].update(state="down", failing=True, last=verdicts.describe("web"))
     tab.open(make_status(vrrp=routers))

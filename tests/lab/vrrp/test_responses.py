@@ -12,7 +12,7 @@ import pytest
 from netns import becomes
 
 from lvs_agent.link import connections_io
-from lvs_agent.tracker_process.responses_io import Responses
+from lvs_agent.tracker_process.ports_io import Responses
 
 pytestmark = pytest.mark.netns
 

@@ -43,7 +43,7 @@ from lvs_agent.peers import takeover_filter_io
 from lvs_agent.peers_process import exchange, moves_io, nodes_io, sharing_io
 from lvs_agent.shares import lease_io
 from lvs_agent.system import liveness, nftables_io, open_files_io, process_start_io, processes_io, title_io
-from lvs_agent.tracker_process import ports_io, responses_io, units_io
+from lvs_agent.tracker_process import ports_io, units_io
 from lvs_agent.vrrp import listener_io, socket_io, traffic_io
 
 from . import kernel, processes, requests, servers, sharing, sockets
@@ -315,7 +315,7 @@ def _list_models():
         (traffic_io.Traffic, sockets.Traffic),
         (runner_io.TASKS, tasks),
         (ports_io.is_open, servers.is_port_open),
-        (responses_io.Responses, servers.Responses),
+        (ports_io.Responses, servers.Responses),
         (rounds_io.measure, requests.measure),
         (host_io.read_links, requests.read_links),
         (host_io.read_firewall, list),

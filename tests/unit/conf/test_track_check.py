@@ -14,7 +14,7 @@ from lvs_agent.checks.outcome import NO_ROW, Outcome
 from lvs_agent.checks.protocols import http
 from lvs_agent.plan import track_checks
 from lvs_agent.tracker_process.units_io import object_path
-from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Verdicts
+from lvs_agent.tracker_process.verdicts import SILENCE_LIMIT, Result, Verdicts
 from lvs_agent.vrrp import overheard, track
 from lvs_agent.vrrp.events import AdvertReceived
 
@@ -105,7 +105,9 @@ def test_all_conditions_must_hold_with_rise_and_fall(carried, results, expected)
     verdicts, seen = Verdicts(carried), []
     verdicts.configure(plans, 0.0)
     for letter in results.split():
-        verdicts.record("web", plans["web"].conditions["ut".index(letter.lower())], "", 0.0, success=letter.isupper())
+        verdicts.record(
+            "web", plans["web"].conditions["ut".index(letter.lower())], Result("", success=letter.isupper()), 0.0
+        )
         seen.append(verdicts.verdicts.get("web"))
     assert seen == expected
 
@@ -129,7 +131,7 @@ def test_a_standby_lacks_only_the_row(option, unit, answer, standby):
     verdicts.configure(plans, 0.0)
     for condition, result in zip(plans["web"].conditions, (Outcome(unit == "active", unit), answer)):
         says_replica = plans["web"].replica_signs.match(result)
-        verdicts.record("web", condition, "nonsense", 0.0, success=result.ok, says_replica=says_replica)
+        verdicts.record("web", condition, Result("nonsense", success=result.ok, says_replica=says_replica), 0.0)
     assert ("web" in verdicts.list_replicas()) is standby
 
 
@@ -207,10 +209,9 @@ def test_a_standby_fails_only_by_its_http_status(option, status, port_is_open, s
     verdicts.configure(plans, 0.0)
     request, port = sorted(plans["web"].conditions, key=lambda condition: condition.label)
     outcome = http.evaluate_response(http.Url("/primary"), status, "", b"")
-    verdicts.record(
-        "web", request, outcome.text, 0.0, success=outcome.ok, says_replica=plans["web"].replica_signs.match(outcome)
-    )
-    verdicts.record("web", port, "some result", 0.0, success=port_is_open)
+    says_replica = plans["web"].replica_signs.match(outcome)
+    verdicts.record("web", request, Result(outcome.text, success=outcome.ok, says_replica=says_replica), 0.0)
+    verdicts.record("web", port, Result("some result", success=port_is_open), 0.0)
     assert ("web" in verdicts.list_replicas()) is standby
 
 
