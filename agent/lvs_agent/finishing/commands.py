@@ -13,7 +13,7 @@ So `ip address` shows an IPv4 VIP on this host too. A local route can take the p
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from ipaddress import ip_address
 from socket import IPPROTO_ICMP, IPPROTO_ICMPV6, IPPROTO_TCP
 from typing import TYPE_CHECKING, NamedTuple
@@ -38,6 +38,7 @@ QUIET_TABLE = "lvs_agent_moving"
 NAT_TABLE = keep_nat("lvs_agent_finishing")
 """A former master has it while it finishes connections with NAT, because its agent may stop meanwhile."""
 _FAMILIES = {4: ("ip", "ipv4_addr"), 16: ("ip6", "ipv6_addr")}
+"""By the size of a packed address: nft's names of its protocol and of its type."""
 _PASSED_TTL = 8
 """A passed packet gets this TTL, and only one with a higher TTL is passed. So none can circle between two hosts that
 list the same connection. `fwd` itself lowers the TTL only in the latest kernels. Some is left to reach a container."""
@@ -60,7 +61,7 @@ class FloatingIp(NamedTuple):
 
 
 def retain(seconds: Mapping[FloatingIp, int]) -> str:
-    """Return the batch that keeps VIPs of one family, each for so long.
+    """Return the batch of ip(8) that keeps VIPs of one family on this host, each for its number of seconds.
 
     For the moment between its last two commands, a VIP responds to ARP. The next process repeats the batch without
     undoing it first, because a host that forwards packets would meanwhile send them back to the new master.
@@ -104,8 +105,9 @@ def withhold_resets(addresses: Collection[bytes]) -> str:
         return remove_table("inet", QUIET_TABLE)
     content = [f"add chain inet {QUIET_TABLE} resets {{ type filter hook postrouting priority 300; }}"]
     for size, (family, _key_type) in _FAMILIES.items():
-        if listed := ", ".join(sorted(str(ip_address(address)) for address in addresses if len(address) == size)):
-            rule = f"{family} saddr {{ {listed} }} tcp flags & (rst | ack) == rst drop"
+        vips = sorted(str(ip_address(address)) for address in addresses if len(address) == size)
+        if vips:
+            rule = f"{family} saddr {{ {', '.join(vips)} }} tcp flags & (rst | ack) == rst drop"
             content.append(f"add rule inet {QUIET_TABLE} resets {rule}")
     return replace_table("inet", QUIET_TABLE, content)
 
@@ -124,42 +126,46 @@ def pass_packets(peer: str, listings: Sequence[Listing], floating: Mapping[bytes
     for listing in listings:
         vip = floating[listing.address]
         by_way.setdefault((vip.device, vip.interface, listing.next_hop), []).append(listing)
-    content = (
-        line
-        for number, ((device, interface, _next_hop), together) in enumerate(by_way.items())
-        for line in _pass_listings(f"netdev {name}", f"way{number}", together, device, interface)
-    )
+    content: list[str] = []
+    for number, ((device, interface, _next_hop), of_way) in enumerate(by_way.items()):
+        content += _pass_listings(f"netdev {name}", f"way{number}", of_way, device, interface)
     return replace_table("netdev", name, content)
 
 
-def _pass_listings(table: str, name: str, listings: Sequence[Listing], device: str, interface: str) -> Iterator[str]:
-    """Yield the set, the chain and the rules for listings whose packets arrive on one device, and have one next hop."""
+def _pass_listings(table: str, name: str, listings: Sequence[Listing], device: str, interface: str) -> list[str]:
+    """Return the set, the chain and the rules for listings whose packets arrive on one device, and have one next hop.
+
+    name: that of both the set and the chain. interface: where the packets leave.
+    """
     next_hop = listings[0].next_hop
     family, key_type = _FAMILIES[len(next_hop)]
     flows = [(listing.address, flow) for listing in listings for flow in listing.flows]
     vips = {listing.address: str(ip_address(listing.address)) for listing in listings}
-    key = f"{family} saddr . tcp sport . {family} daddr . tcp dport"
-    elements = ", ".join(
-        f"{ip_address(one.client)} . {one.client_port} . {vips[vip]} . {one.port}" for vip, one in flows
-    )
-    yield (
-        f"add set {table} {name} {{ type {key_type} . inet_service . {key_type} . inet_service; flags dynamic, timeout;"
-        f" size {len(flows) + 1}; timeout {max(one.seconds for one in listings)}s; elements = {{ {elements} }}; }}"
-    )
-    yield f'add chain {table} {name} {{ type filter hook ingress device "{device}" priority -500; }}'
+    seconds = max(listing.seconds for listing in listings)
+    elements = (f"{ip_address(flow.client)} . {flow.client_port} . {vips[vip]} . {flow.port}" for vip, flow in flows)
+    quotes = {_quote(vip, flow) for vip, flow in flows}
+
     # A switch floods a frame for an unknown MAC to all hosts, and each of them would send a copy.
     to_vip = f"add rule {table} {name} meta pkttype host {family} daddr {{ {', '.join(vips.values())} }}"
-    # A client that uses its port again begins a new connection, which belongs here.
-    yield f"{to_vip} tcp flags & (syn | ack) == syn delete @{name} {{ {key} }}"
+    key = f"{family} saddr . tcp sport . {family} daddr . tcp dport"
     ttl = "ip ttl" if family == "ip" else "ip6 hoplimit"
-    passes = (
-        f'{ttl} > {_PASSED_TTL} {ttl} set {_PASSED_TTL} fwd {family} to {ip_address(next_hop)} device "{interface}"'
+    limit_ttl = f"{ttl} > {_PASSED_TTL} {ttl} set {_PASSED_TTL}"
+    forward = f'{limit_ttl} fwd {family} to {ip_address(next_hop)} device "{interface}"'
+    flow_set = (
+        f"type {key_type} . inet_service . {key_type} . inet_service; flags dynamic, timeout;"
+        f" size {len(flows) + 1}; timeout {seconds}s; elements = {{ {', '.join(elements)} }};"
     )
-    yield f"{to_vip} tcp flags & (syn | ack) != syn {key} @{name} {passes}"
-    quoted = ", ".join({_quote(vip, flow) for vip, flow in flows})
-    yield f"{to_vip} {_TOO_BIG[len(next_hop)]} {{ {quoted} }} {passes}"
+    return [
+        f"add set {table} {name} {{ {flow_set} }}",
+        f'add chain {table} {name} {{ type filter hook ingress device "{device}" priority -500; }}',
+        # A client that uses its port again begins a new connection, which belongs here.
+        f"{to_vip} tcp flags & (syn | ack) == syn delete @{name} {{ {key} }}",
+        f"{to_vip} tcp flags & (syn | ack) != syn {key} @{name} {forward}",
+        f"{to_vip} {_TOO_BIG[len(next_hop)]} {{ {', '.join(quotes)} }} {forward}",
+    ]
 
 
 def _quote(vip: bytes, flow: Flow) -> str:
     """Return the addresses and ports of a response as an ICMP error quotes them. nft compares at most 16 bytes."""
-    return "0x" + (vip + flow.client + flow.port.to_bytes(2, "big") + flow.client_port.to_bytes(2, "big"))[-16:].hex()
+    quoted = vip + flow.client + flow.port.to_bytes(2, "big") + flow.client_port.to_bytes(2, "big")
+    return "0x" + quoted[-16:].hex()

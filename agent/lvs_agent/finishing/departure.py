@@ -103,23 +103,25 @@ class Departure(NamedTuple):
 
 
 def follow(departure: Departure, situation: Situation, now: float) -> Departure:
-    """Return the departure with the times at which the parts of this situation began."""
+    """Return the departure with its timers started or cleared, as the situation now is."""
 
     def since(before: float | None, *, holds: bool) -> float | None:
+        """Return since when a condition holds: `before` if it already did, else now; None if it does not hold."""
         return (now if before is None else before) if holds else None
 
     has_successor = situation.successor is not Successor.UNKNOWN
-    can_gain = has_successor and not situation.is_shared_failure
+    is_successor_better = has_successor and not situation.is_shared_failure
+    fails_only_here = situation.is_failing and is_successor_better
     return departure._replace(
         began_at=since(departure.began_at, holds=has_successor or departure.has_begun),
         expected_since=since(departure.expected_since, holds=has_successor),
-        failing_since=since(departure.failing_since, holds=situation.is_failing and not situation.is_slow and can_gain),
-        errors_since=since(departure.errors_since, holds=bool(situation.error_interval) and can_gain),
+        failing_since=since(departure.failing_since, holds=fails_only_here and not situation.is_slow),
+        errors_since=since(departure.errors_since, holds=situation.error_interval > 0 and is_successor_better),
     )
 
 
 def hear(departure: Departure, traffic: Traffic, now: float) -> Departure:
-    """Return the departure with the time of the last packet.
+    """Return the departure with `expected_since` moved up to the last packet of any client.
 
     When the busy connections end, the kernel knows only the long silence of the idle ones. They were never asked for a
     packet while the others showed that packets arrive, so that silence must not count against them.
@@ -130,7 +132,7 @@ def hear(departure: Departure, traffic: Traffic, now: float) -> Departure:
 
 
 def decide(departure: Departure, situation: Situation, traffic: Traffic, now: float) -> Action | Reset:
-    """Return the next step. departure: as `follow` has returned it."""
+    """Return the next step for all connections of the VIP, or why they are reset. Call `follow` first."""
     if traffic.is_back or not traffic.connections:
         return Action.END
     # After a short fault on all hosts the VIP returns, and its connections go on as if nothing had happened.
@@ -169,8 +171,9 @@ def find_end_of_errors(departure: Departure, situation: Situation) -> float:
 def must_leave(
     departure: Departure, situation: Situation, last_request: float, last_response: float, now: float
 ) -> bool:
-    """Return whether one connection is reset for Reset.FAILING. The times are those of its last data in each direction.
+    """Return whether a connection is reset, because its client goes on using an application that keeps failing.
 
+    last_request, last_response: the times of its last data in each direction.
     A client that has asked and got a response since the errors began has probably got one of them.
     A download that began before the failure may take the whole time.
     """
@@ -185,7 +188,7 @@ def must_leave(
 def is_unanswered(
     departure: Departure, situation: Situation, traffic: Traffic, last_request: float, now: float
 ) -> bool:
-    """Return whether one connection is reset for Reset.FAILING because the application reads, but answers nobody.
+    """Return whether a connection is reset, because its client waits for an application that answers nobody.
 
     A proxy whose backends hang does that, and a client with HTTP/2 would try again on the same connection for ever.
     """
@@ -206,4 +209,5 @@ def needs_probe(departure: Departure, traffic: Traffic, now: float) -> bool:
 
 
 def _measure_silence(departure: Departure, traffic: Traffic, now: float) -> float:
+    """Return for how long packets of the clients have been expected, and none has arrived."""
     return 0.0 if departure.expected_since is None else min(traffic.silence, now - departure.expected_since)

@@ -35,8 +35,9 @@ class Flow(NamedTuple):
 
 
 class Listing(NamedTuple):
-    """Connections that the sender finishes. next_hop: its own address in the VIP's network. seconds: until its
-    deadline.
+    """The connections of one VIP that the sender finishes.
+
+    next_hop: the sender's own address in the VIP's network. seconds: until its deadline.
     """
 
     address: bytes
@@ -46,21 +47,22 @@ class Listing(NamedTuple):
 
 
 class ListingPart(NamedTuple):
-    """Parts follow each other on one connection. With the last, which has no listing, they replace all earlier ones."""
+    """A piece of the sender's listings. A part with None ends them, and they then replace all earlier listings."""
 
     listing: Listing | None
 
 
 def split(listings: Iterable[Listing]) -> Iterator[ListingPart]:
-    """Return the messages for all that a host finishes."""
+    """Yield the listings in parts that fit into a message, and then the part that ends them."""
     for listing in listings:
-        for start in range(0, min(len(listing.flows), MAX_LISTED), _PER_MESSAGE):
-            yield ListingPart(listing._replace(flows=listing.flows[start : min(start + _PER_MESSAGE, MAX_LISTED)]))
+        flows = listing.flows[:MAX_LISTED]
+        for start in range(0, len(flows), _PER_MESSAGE):
+            yield ListingPart(listing._replace(flows=flows[start : start + _PER_MESSAGE]))
     yield ListingPart(None)
 
 
 def join(parts: Sequence[Listing]) -> list[Listing]:
-    """Return one listing for each VIP."""
+    """Undo `split`: return one listing for each VIP, with the flows of all its parts."""
     flows: dict[bytes, list[Flow]] = {}
     for part in parts:
         flows.setdefault(part.address, []).extend(part.flows)
@@ -77,6 +79,7 @@ def _load_claims(fields: dict[str, Any]) -> Claims:
 
 
 def _load_listing(fields: dict[str, Any]) -> ListingPart:
+    """Read a part of a listing. Its flows are in hex: for each the client's packed address and both ports."""
     size, rows = len(fields["address"]), bytes.fromhex(fields["flows"])
     if len(fields["via"]) != size or len(rows) % (size + _PORTS.size):
         raise vol.Invalid("expected addresses of one family")

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The former master's side of `finish_timeout`: keeps each VIP that has left, lists its connections, and ends them.
 
-finishing/departure.py decides. The departures are in a memory, from which the next process continues.
+A *survey* reads the connections from the kernel, and finishing/departure.py decides by it. A *listing* tells the other
+hosts which packets to pass on. A *tickle* makes a client send an ACK. The departures are stored for the next process.
 """
 
 from __future__ import annotations
@@ -54,6 +55,7 @@ class _FormerVip:
     is_inherited: bool = False
     """An earlier process has listed its connections."""
     count: int | None = None
+    """The open connections at the last survey."""
     next_hop: bytes = b""
     """The last one that was found. A restart of systemd-networkd takes the host's address away for a moment."""
     is_retained: bool = False
@@ -75,9 +77,10 @@ class _Retention(NamedTuple):
 
 
 def _parse_record(value: Any) -> _FormerVip:
+    """Read a record that `Finisher._save` has written in an earlier process."""
     address, instance, interface, timeout, left_at, deadline, began_at = value
     floating = FloatingIp(bytes.fromhex(address), str(instance), str(interface), str(interface), float(timeout))
-    times = Departure(float(left_at), float(deadline), began_at and float(began_at))
+    times = Departure(float(left_at), float(deadline), None if began_at is None else float(began_at))
     return _FormerVip(floating, times, is_inherited=began_at is not None)
 
 
@@ -153,7 +156,7 @@ class Finisher:
         }
 
     def release_leftovers(self, addresses: Collection[bytes]) -> None:
-        """Remove what a process may have set for these VIPs, unless it has left a record."""
+        """Remove the routes and rules that an earlier process may have left for these VIPs without a record."""
         self._release([address for address in addresses if address not in self._vips])
 
     def pause(self) -> None:
@@ -161,13 +164,13 @@ class Finisher:
         self._is_paused = True
 
     def abandon(self) -> None:
-        """Reset all connections, and remove what was set. The worker has done so when it is closed."""
+        """Begin to reset all connections and to release all VIPs. Closing the worker waits for the end of that."""
         self.find_situation = lambda _floating: None
         self.survey()
 
     def survey(self, _now: float = 0.0) -> None:
         """Read the connections, and take the next step for each VIP."""
-        self._is_survey_due = self._is_surveying
+        self._is_survey_due = self._is_surveying  # another one follows the survey that is under way
         if self._vips and not self._is_surveying:
             self._is_surveying = True
             surveyed, now = dict(self._vips), self._loop.now()
@@ -189,7 +192,7 @@ class Finisher:
                 self._advance(vip, survey, asked_at)
         retentions, self._to_retain = self._to_retain, []
         if retentions:
-            vips = {one.vip.floating: (one.listing.seconds, one.connections) for one in retentions}
+            vips = {kept.vip.floating: (kept.listing.seconds, kept.connections) for kept in retentions}
             on_retained = functools.partial(self._on_retained, retentions, asked_at)
             self._worker.run(functools.partial(self._kernel.retain, vips), on_retained)
         self._conclude()
@@ -202,22 +205,20 @@ class Finisher:
     def _advance(self, vip: _FormerVip, survey: Survey, asked_at: float) -> None:
         """Decide the next step for one VIP, and take it. asked_at: when the survey began."""
         address, now = vip.floating.address, self._loop.now()
-        rows = [(one, activity) for one, activity in survey.connections[address] if one not in vip.aborted]
-        # This host's own programs now send to the new master, which cannot pass their packets back to their source.
-        own_addresses = {address, *survey.addresses}
-        own_clients = [one for one, _activity in rows if one.peer in own_addresses]
-        rows = [(one, activity) for one, activity in rows if one.peer not in own_addresses]
-        connections, traffic = [one for one, _activity in rows], _sum_up(rows, is_back=address in survey.addresses)
+        rows, local_clients = _sort_connections(vip, survey)
+        connections = [connection for connection, _activity in rows]
+        traffic = _sum_up(rows, is_back=address in survey.addresses)
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
-        if situation is None:
+        if situation is None:  # the VIP has left the file, or the work is abandoned
             if vip.departure.has_begun and not traffic.is_back:
                 self._reset(vip, connections, Reset.REMOVED)
             else:
                 self._end(address)
             return
         vip.departure = departure.hear(departure.follow(vip.departure, situation, now), traffic, now)
-        if own_clients and vip.departure.has_begun and not (traffic.is_back or vip.is_retained):
-            self._abort(own_clients)
+        is_about_to_retain = vip.departure.has_begun and not (traffic.is_back or vip.is_retained)
+        if local_clients and is_about_to_retain:
+            self._abort(local_clients)
         step = departure.decide(vip.departure, situation, traffic, now)
         if isinstance(step, Reset):
             self._reset(vip, connections, step)
@@ -230,14 +231,15 @@ class Finisher:
             vip.next_hop = _choose_next_hop(vip.floating, survey) or vip.next_hop
             self._finish(vip, connections, asked_at)
             if connections and departure.needs_probe(vip.departure, traffic, now):
-                probed = connections[:: math.ceil(len(connections) / _MAX_PROBED)]
-                self._worker.run(functools.partial(self._kernel.tickle, probed), _ignore)
+                sample = connections[:: math.ceil(len(connections) / _MAX_PROBED)]
+                self._worker.run(functools.partial(self._kernel.tickle, sample), _ignore)
 
     def _reset_failing(
         self, vip: _FormerVip, rows: Sequence[Row], situation: Situation, traffic: Traffic, asked_at: float, now: float
     ) -> list[Connection]:
         """Reset the single connections that a failing application serves badly, and return the others."""
-        if now < (end_of_errors := departure.find_end_of_errors(vip.departure, situation)) < math.inf:
+        end_of_errors = departure.find_end_of_errors(vip.departure, situation)
+        if now < end_of_errors < math.inf:
             self._loop.wake((self, "errors"), end_of_errors, self.survey)
         leaving = []
         for connection, activity in rows:
@@ -268,9 +270,8 @@ class Finisher:
             self._record_failure(vip, failure)
             self._reset(vip, connections, Reset.NOT_RETAINED)
 
-    def _on_retained(
-        self, retentions: Sequence[_Retention], asked_at: float, failures: Mapping[FloatingIp, str]
-    ) -> None:
+    def _on_retained(self, retentions: list[_Retention], asked_at: float, failures: Mapping[FloatingIp, str]) -> None:
+        """Publish the listing of each VIP that the kernel now keeps, and reset the connections of the others."""
         self.failure = ""
         for vip, listing, connections in retentions:
             if self._vips.get(listing.address) is not vip:
@@ -287,10 +288,10 @@ class Finisher:
         before, now = self.listings.get(listing.address), self._loop.now()
         vip.listed_at = asked_at
         is_first = before is None or vip.published_at == -math.inf
-        sent = () if before is None else before.flows
-        has_new = not set(sent).issuperset(listing.flows)
-        is_due = len(listing.flows) != len(sent) and now >= vip.published_at + len(listing.flows) / _LISTED_PER_SECOND
-        if is_first or has_new or is_due:
+        old_flows = () if before is None else before.flows
+        has_new, has_ended = not set(old_flows).issuperset(listing.flows), len(listing.flows) != len(old_flows)
+        is_due = now >= vip.published_at + len(listing.flows) / _LISTED_PER_SECOND
+        if is_first or has_new or (has_ended and is_due):
             self.listings[listing.address], vip.published_at = listing, now
             self.version += 1
         else:
@@ -309,7 +310,7 @@ class Finisher:
         self.last_resets[address] = {"connections": earlier + count, "reason": reason.value}
 
     def _abort(self, connections: Sequence[Connection]) -> None:
-        """Reset these clients: the kernel does if it can abort a socket whose VIP is still kept, or else tickles do."""
+        """Reset these connections: abort their sockets, and tickle their clients in case the kernel cannot do that."""
         self._worker.run(functools.partial(self._kernel.destroy, connections), _ignore)
         tickle, now = functools.partial(self._kernel.tickle, connections), self._loop.now()
         for delay in RESET_ROUNDS:
@@ -359,28 +360,39 @@ class Finisher:
         self._memory.save()
 
 
+def _sort_connections(vip: _FormerVip, survey: Survey) -> tuple[list[Row], list[Connection]]:
+    """Return the VIP's connections that can be finished, and those of this host's own programs, which cannot.
+
+    Those programs now send to the new master, which cannot pass their packets back to their source.
+    """
+    surveyed, local = survey.connections[vip.floating.address], {vip.floating.address, *survey.addresses}
+    rows = [(connection, activity) for connection, activity in surveyed if connection not in vip.aborted]
+    remote_rows = [(connection, activity) for connection, activity in rows if connection.peer not in local]
+    return remote_rows, [connection for connection, _activity in rows if connection.peer in local]
+
+
 def _sum_up(rows: Sequence[Row], *, is_back: bool) -> Traffic:
     """Return the traffic of a VIP with these connections."""
     activities = [activity for _connection, activity in rows]
     return Traffic(
-        connections=sum(one.is_open for one in activities),
-        silence=min((one.silence for one in activities), default=math.inf),
-        idleness=min((one.idleness for one in activities), default=math.inf),
+        connections=sum(activity.is_open for activity in activities),
+        silence=min((activity.silence for activity in activities), default=math.inf),
+        idleness=min((activity.idleness for activity in activities), default=math.inf),
         is_back=is_back,
-        has_unread=any(one.is_unread for one in activities),
-        response_age=min((one.response_age for one in activities), default=math.inf),
+        has_unread=any(activity.is_unread for activity in activities),
+        response_age=min((activity.response_age for activity in activities), default=math.inf),
     )
 
 
 def _choose_next_hop(floating: FloatingIp, survey: Survey) -> bytes:
     """Return an address of this host on the VIP's interface, or b"". For IPv6 a link-local one is always on link."""
-    own = [
+    candidates = [
         address
         for address, interfaces in survey.addresses.items()
         if floating.interface in interfaces and len(address) == len(floating.address)
     ]
-    link_local = [address for address in own if len(address) == 16 and ip_address(address).is_link_local]
-    return next(iter(link_local or own), b"")
+    link_local = [address for address in candidates if len(address) == 16 and ip_address(address).is_link_local]
+    return next(iter(link_local or candidates), b"")
 
 
 def _ignore(_result: object) -> None:

@@ -42,7 +42,10 @@ def open_memories(handover_path: str) -> tuple[Memory, Memory]:
 
 
 def start(handover_path: str, networks: frozenset[str]) -> None:
-    """Start the process, and wait until the records are its own: the unit's stop hook removes what nobody finishes."""
+    """Fork the lingering process, and wait until it has written the records of the departures.
+
+    Otherwise the unit's stop hook would find nobody who finishes the connections, and remove what they need.
+    """
     try:
         pid = ForkedCall(functools.partial(_linger, handover_path, networks), -1).pid
     except OSError as error:
@@ -59,13 +62,15 @@ def _linger(handover_path: str, networks: frozenset[str]) -> str:
     loop, terminations = Loop(), []
     loop.on_signal(signal.SIGTERM, lambda: terminations.append(signal.SIGTERM))
     worker = Worker(loop)
-    finisher = Finisher(loop, MovesKernel(), worker, open_memories(handover_path)[0])
+    departures, _tables = open_memories(handover_path)
+    finisher = Finisher(loop, MovesKernel(), worker, departures)
 
-    def has_successor() -> bool:
+    def is_replaced() -> bool:
+        """Return whether the next agent has written the records."""
         return memory_io.find_writer(handover_path, _DEPARTURES) not in (0, os.getpid())
 
     def find_situation(_floating: object) -> Situation:
-        if has_successor():  # the next step would undo the successor's work, or overwrite its records
+        if is_replaced():  # the next step would undo that agent's work, or overwrite its records
             os._exit(0)
         return Situation(Successor.ABLE)
 
@@ -73,7 +78,7 @@ def _linger(handover_path: str, networks: frozenset[str]) -> str:
     finisher.survey()
     while finisher.is_busy and not terminations:
         loop.turn(_OWNER_INTERVAL)
-        if has_successor():
+        if is_replaced():
             return ""
     finisher.abandon()
     worker.close()
@@ -83,10 +88,12 @@ def _linger(handover_path: str, networks: frozenset[str]) -> str:
 def release(handover_path: str) -> None:
     """Remove what a killed agent has left, unless a process still finishes the connections."""
     writers = {memory_io.find_writer(handover_path, name) for name in (_DEPARTURES, _TABLES)} - {0}
-    if not writers or any(map(start_time, writers)):
+    is_any_writer_alive = any(start_time(pid) for pid in writers)
+    if not writers or is_any_writer_alive:
         return
     loop, kernel = Loop(), MovesKernel()
-    worker, (departures, tables) = Worker(loop), open_memories(handover_path)
+    worker = Worker(loop)
+    departures, tables = open_memories(handover_path)
     Finisher(loop, kernel, worker, departures).abandon()
     Passer(loop, kernel, worker, tables).clear()
     worker.close()

@@ -1,6 +1,9 @@
 # Copyright (c) 2026, lvs.cluster authors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`finish_timeout` on the link: tells the other hosts what this one finishes, and follows what they tell."""
+"""`finish_timeout` on the link: tells the other hosts what this one finishes, and follows what they tell.
+
+A host *claims* a VIP while it is its master, and afterwards until it has *listed* the connections that it finishes.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +64,7 @@ class Moves:
     ) -> None:
         self._loop, self._cluster, self._streams, self._handover_path = loop, cluster, streams, handover_path
         self._find_reports = find_reports
-        self._pass_on, streams.on_message = streams.on_message, self._on_message
+        self._on_other_message, streams.on_message = streams.on_message, self._on_message
         self._finishers_worker, self._passers_worker, kernel = Worker(loop), Worker(loop), MovesKernel()
         departures, tables = lingering_io.open_memories(handover_path)
         self._finisher = Finisher(loop, kernel, self._finishers_worker, departures)
@@ -72,12 +75,14 @@ class Moves:
         self._standings: Mapping[str, messages.Standing] = {}
         self._failing: frozenset[str] = frozenset()
         """The tracked objects that fail here, as the reports name them."""
-        self._held: set[bytes] = set()
+        self._master_vips: set[bytes] = set()
         """The VIPs of which this host is master."""
-        self._asked: set[bytes] = set()
+        self._asked_to_move: set[bytes] = set()
         """The VIPs whose clients an operator wants to move now."""
         self._claims: dict[str, tuple[finishing.Claims, float]] = {}
+        """By linked host, its last claims and when they came."""
         self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
+        """By linked host, the parts of its listings that have come so far, and their connection."""
         self._sent: dict[str, _Sent] = {}
         self._refused_at: dict[str, float] = {}
         self._interval = CLAIM_INTERVAL
@@ -88,7 +93,7 @@ class Moves:
         before, self._floating = self._floating, plan_finishing.plan(document)
         self._interval = min((CLAIM_INTERVAL, *(floating.advert_int for floating in self._floating.values())))
         self._finisher.networks = frozenset(floating.interface for floating in self._floating.values())
-        self._held &= self._floating.keys()
+        self._master_vips &= self._floating.keys()
         self._finisher.release_leftovers(self._floating.keys() - before.keys())
         if self._floating and not before:
             self._passer.start(self._cluster.peers)
@@ -102,10 +107,10 @@ class Moves:
         self._states, departed = states, []
         for address, floating in self._floating.items():
             if states.get(floating.instance) == "MASTER":
-                self._held.add(address)
-                self._asked.discard(address)
-            elif floating.instance in states and address in self._held:
-                self._held.remove(address)
+                self._master_vips.add(address)
+                self._asked_to_move.discard(address)
+            elif floating.instance in states and address in self._master_vips:
+                self._master_vips.remove(address)
                 departed.append(floating)
         self._finisher.depart(departed)
         self._update()
@@ -119,9 +124,9 @@ class Moves:
     def move_clients(self, request: messages.Request) -> messages.Answer:
         """Reset the connections of the VIPs that have left the named routers, or any; answer with those VIPs."""
         _command, instances = request.words
-        chosen = (one for one in self._floating.values() if not instances or one.instance in instances)
-        addresses = {floating.address for floating in chosen} - self._held
-        self._asked |= addresses
+        chosen = (vip for vip in self._floating.values() if not instances or vip.instance in instances)
+        addresses = {floating.address for floating in chosen} - self._master_vips
+        self._asked_to_move |= addresses
         self._finisher.survey()
         texts = sorted(str(ip_address(address)) for address in addresses)
         return messages.Answer(request.number, {"ok": True, "addresses": texts})
@@ -165,24 +170,26 @@ class Moves:
         current = self._floating.get(floating.address)
         if current is None:
             return None
-        rivals = {peer: claims for peer, claims in self._find_claims().items() if floating.address in claims.addresses}
+        masters = {peer: claims for peer, claims in self._find_claims().items() if floating.address in claims.addresses}
         successor = Successor.UNKNOWN
-        if rivals:
-            successor = Successor.ABLE if any(claims.can_pass for claims in rivals.values()) else Successor.UNABLE
-        abilities = [report.ability for peer, report in self._find_reports().items() if peer in rivals]
+        if masters:
+            successor = Successor.ABLE if any(claims.can_pass for claims in masters.values()) else Successor.UNABLE
+        abilities = [report.ability for peer, report in self._find_reports().items() if peer in masters]
+        fails_there_too = any(ability and self._failing <= ability.failing for ability in abilities)
         standing = self._standings.get(current.instance, messages.Standing(frozenset(), 0))
         # An operator who has asked for the move may now stop the application gently, and so fail its check.
         is_planned = not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING))
         has_failing_reason = any(RULES[reason].condition is Condition.FAILING for reason in standing.reasons)
         symptoms = [symptom for symptom in standing.symptoms if symptom.is_of_page or not is_planned]
+        error_intervals = [symptom.error_interval for symptom in symptoms if symptom.error_interval]
         return Situation(
             successor,
             is_fault=self._has_lost_role(current),
             is_failing=not is_planned and (bool(standing.penalty) or has_failing_reason),
             is_slow=bool(symptoms) and all(symptom.is_slow for symptom in symptoms),
-            error_interval=min((one.error_interval for one in symptoms if one.error_interval), default=0.0),
-            is_shared_failure=bool(self._failing) and any(one and self._failing <= one.failing for one in abilities),
-            is_asked=floating.address in self._asked,
+            error_interval=min(error_intervals, default=0.0),
+            is_shared_failure=bool(self._failing) and fails_there_too,
+            is_asked=floating.address in self._asked_to_move,
         )
 
     def _has_lost_role(self, floating: FloatingIp) -> bool:
@@ -197,7 +204,7 @@ class Moves:
     def _list_claimed(self) -> frozenset[bytes]:
         """Return the VIPs that this host holds or has yet to list. After losing its role it finishes nothing."""
         unlisted = (vip for vip in self._finisher.list_unlisted() if not self._has_lost_role(vip))
-        return frozenset((*self._held, *(vip.address for vip in unlisted)))
+        return frozenset((*self._master_vips, *(vip.address for vip in unlisted)))
 
     def _is_alive(self, peer: str) -> bool:
         """Return whether a host has sent a message, or has refused the link, within HOST_TIMEOUT.
@@ -205,14 +212,16 @@ class Moves:
         A host whose agent has stopped refuses it, and still finishes its connections. When that agent starts again, the
         refusals end some time before its first message comes.
         """
-        known = self._cluster.peers.get(peer)
-        if known is None:
+        director = self._cluster.peers.get(peer)
+        if director is None:
             return False
         if self._streams.is_refused(peer):
             self._refused_at[peer] = self._loop.now()
-        return self._loop.now() < max(known.heard_at, self._refused_at.get(peer, self._started_at)) + HOST_TIMEOUT
+        last_sign_at = max(director.heard_at, self._refused_at.get(peer, self._started_at))
+        return self._loop.now() < last_sign_at + HOST_TIMEOUT
 
     def _turn(self, now: float) -> None:
+        """Do the periodic work: repeat the claims, stop passing packets to dead hosts, and check the kernel's rules."""
         self._update(repeats=bool(self._floating))
         self._passer.expire(self._is_alive)
         if now >= self._audited_at + AUDIT_INTERVAL:
@@ -221,24 +230,28 @@ class Moves:
         self._loop.wake(self, self._loop.next_round(self._interval) if self._floating else None, self._turn)
 
     def _update(self, *, repeats: bool = False) -> None:
-        """Send what has changed, and follow the others' claims. repeats: send the claims in any case."""
+        """Withhold resets for the VIPs that others claim, and send what has changed. repeats: resend the claims."""
         claimed = frozenset(address for claims in self._find_claims().values() for address in claims.addresses)
         self._passer.withhold_resets(claimed.intersection(self._floating))
-        if not self._floating and not self._sent:
-            return
-        own = finishing.Claims(self._list_claimed(), can_pass=not self._passer.obstacle)
+        if self._floating or self._sent:
+            self._send_changes(repeats=repeats)
+
+    def _send_changes(self, *, repeats: bool) -> None:
+        """Send each linked host the listings and the claims, unless it has them already from the same connection."""
+        claims = finishing.Claims(self._list_claimed(), can_pass=not self._passer.obstacle)
         version = self._finisher.version if self._finisher.has_listings else None
-        before, self._sent = self._sent, {}
+        sent_before, self._sent = self._sent, {}
         for peer in self._cluster.peers:
             stream = self._streams.find_stream(peer)
             if stream is None or not stream.proved:
                 continue
-            last, self._sent[peer] = before.get(peer), _Sent(stream, version, own)
-            has_listings = last is not None and last.stream is stream and last.version == version
-            if version is not None and not has_listings:
+            last = sent_before.get(peer)
+            self._sent[peer] = _Sent(stream, version, claims)
+            peer_has_listings = last is not None and last.stream is stream and last.version == version
+            if version is not None and not peer_has_listings:
                 stream.send(*map(wire.encode, finishing.split(self._finisher.listings.values())))
-            if last != self._sent[peer] or (repeats and own.addresses):
-                stream.send(wire.encode(own))
+            if last != self._sent[peer] or (repeats and claims.addresses):
+                stream.send(wire.encode(claims))
 
     def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
         if isinstance(message, finishing.Claims):
@@ -248,12 +261,17 @@ class Moves:
                 self._finisher.survey()
                 self._update()
         elif isinstance(message, finishing.ListingPart):
-            began_on, parts = self._parts.pop(peer, (stream, []))
-            parts = parts if began_on is stream else []
-            if message.listing is None:
-                self._passer.pass_packets(peer, finishing.join(parts), self._floating)
-            else:
-                parts.append(message.listing)
-                self._parts[peer] = (stream, parts)
+            self._on_listing_part(peer, stream, message.listing)
         else:
-            self._pass_on(peer, stream, message)
+            self._on_other_message(peer, stream, message)
+
+    def _on_listing_part(self, peer: str, stream: Stream, part: finishing.Listing | None) -> None:
+        """Collect the parts of a host's listings. At their end, which is None, pass the listed packets on to it."""
+        earlier_stream, parts = self._parts.pop(peer, (stream, []))
+        if earlier_stream is not stream:  # on a new connection the host begins again
+            parts = []
+        if part is None:
+            self._passer.pass_packets(peer, finishing.join(parts), self._floating)
+        else:
+            parts.append(part)
+            self._parts[peer] = (stream, parts)

@@ -59,28 +59,32 @@ class MovesKernel:
         except OSError as error:
             return f"the kernel does not list the connections (module tcp_diag): {error.strerror}"
         # A machine in the network of a VIP may have that as its gateway, and then responds through the new master.
+        other_machines = {leg.inner.address for leg in legs} - addresses.keys()
         behind = {
-            address
-            for address in {leg.inner.address for leg in legs} - addresses.keys()
-            if addresses.get(_find_source(address), set()).isdisjoint(networks)
+            address for address in other_machines if addresses.get(_find_source(address), set()).isdisjoint(networks)
         }
         timeouts = connections_io.read_tcp_timeouts() if behind else {}
         connections: dict[bytes, list[Row]] = {vip: [] for vip in vips}
         for connection, activity in join_legs(sockets, legs, behind, timeouts):
-            connections.get(connection.address, []).append((connection, activity))
+            if connection.address in connections:
+                connections[connection.address].append((connection, activity))
         return Survey(addresses, connections)
 
     def retain(self, vips: Mapping[FloatingIp, tuple[int, Sequence[Connection]]]) -> dict[FloatingIp, str]:
-        """Keep VIPs, each for so many seconds and for these connections. Return the failures."""
+        """Keep VIPs on this host, and return the reason for each that cannot be kept.
+
+        vips: for each the seconds to keep it, and its connections.
+        """
         failures = {
             floating: "the route to the clients has left with the VIP"
             for floating, (_seconds, connections) in vips.items()
             if not any(_find_source(connection.peer) for connection in connections[:_ROUTES_TRIED])
         }
-        for size in {len(floating.address) for floating in vips.keys() - failures.keys()}:
-            seconds = {one: vips[one][0] for one in vips if len(one.address) == size and one not in failures}
-            if failure := _explain(_run_ip(size, commands.retain(seconds))):
-                failures.update(dict.fromkeys(seconds, failure))
+        lifetimes = {vip: seconds for vip, (seconds, _connections) in vips.items() if vip not in failures}
+        for size in {len(vip.address) for vip in lifetimes}:
+            of_family = {vip: seconds for vip, seconds in lifetimes.items() if len(vip.address) == size}
+            if failure := _explain(_run_ip(size, commands.retain(of_family))):
+                failures.update(dict.fromkeys(of_family, failure))
         if any(connection.translation for _seconds, connections in vips.values() for connection in connections):
             nftables_io.run_nft(change_table(None, commands.NAT_TABLE))
         return failures
@@ -136,7 +140,8 @@ def list_legs(flows: Iterable[Translation], vips: Container[bytes]) -> list[Leg]
             outer = Connection(arriving.destination, arriving.destination_port, arriving.source, arriving.source_port)
             inner = Connection(*leaving)
             is_translated = (outer.address, outer.port) != (inner.address, inner.port)
-            if flow.state and outer.address in vips and is_translated:
+            is_open = bool(flow.state)
+            if is_open and outer.address in vips and is_translated:
                 legs.append(Leg(outer._replace(translation=flow.request), inner, flow))
     return legs
 
@@ -151,8 +156,9 @@ def join_legs(
     by_inner = {leg.inner: leg for leg in legs}
     for connection, activity in sockets:
         leg = by_inner.pop(connection._replace(interface=0, request=b""), None) if by_inner else None
-        yield connection if leg is None else leg.outer._replace(request=connection.request), activity
-    for leg in by_inner.values():
+        on_network = connection if leg is None else leg.outer._replace(request=connection.request)
+        yield on_network, activity
+    for leg in by_inner.values():  # those without a socket on this host
         if leg.inner.address in behind:
             age = measure_silence(leg.flow, timeouts)
             yield leg.outer, Activity(is_open=True, silence=age, idleness=age, request_age=age, response_age=age)
@@ -168,10 +174,10 @@ def _list_translations(vips: Collection[bytes]) -> list[Translation]:
 
 
 def _find_source(destination: bytes) -> bytes:
-    """Return this host's address on the route to a destination, or b"". Connecting a UDP socket sends nothing."""
+    """Return this host's address on the route to a destination; b"" without a route, and zeros after other errors."""
     try:
         with socket.socket(find_family(destination), socket.SOCK_DGRAM) as probe:
-            probe.connect((str(ip_address(destination)), _DISCARD_PORT))
+            probe.connect((str(ip_address(destination)), _DISCARD_PORT))  # this sends nothing
             return ip_address(probe.getsockname()[0]).packed
     except OSError as error:
         return b"" if error.errno in (errno.ENETUNREACH, errno.EHOSTUNREACH) else bytes(len(destination))
