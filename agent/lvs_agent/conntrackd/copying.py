@@ -5,10 +5,11 @@
 conntrackd sends each change of a connection at once. Two things remain for the agent:
 
 - A packet prolongs an entry only in the master's kernel, so the copy of a long UDP flow would expire. The master
-  therefore sends all entries again in each round, which also repairs whatever was lost.
+  therefore sends all entries again at intervals. Such a *round* also repairs whatever was lost.
 - conntrackd reports the end of every entry that it regards as its own, and the partner then deletes it. So a backup
-  must disown all, or an expired copy would take the master's entry with it. So must a master whose partner falls
-  silent: it may be the one that is cut off, and conntrackd would deliver those reports when the network heals.
+  must *disown* all (flush its internal cache), or an expired copy would take the master's entry with it. So must a
+  master whose partner falls silent: it may be the one that is cut off, and conntrackd would deliver those reports when
+  the network heals.
 
 A backup asks for a round by a new `request` in its reports. The master names it as `served` once the backup's
 conntrackd has acknowledged all but the last messages. The backup then waits until it has handled those too.
@@ -76,9 +77,10 @@ class Copying(NamedTuple):
     serving: int = 0
     """The partner's request at the beginning of the last round."""
     served: int = 0
+    """The partner's last request whose round its conntrackd has acknowledged."""
     announced: int = 0
     """What the partner had served at the beginning of the last task."""
-    packets_then: float = math.inf
+    packets_when_announced: float = math.inf
     """The counter of packets at the first reading after that announcement."""
     received: int = 0
     """The last request whose round is in this kernel."""
@@ -90,7 +92,7 @@ class Copying(NamedTuple):
 
     @property
     def is_deaf(self) -> bool:
-        """Whether it should have heard the partner's conntrackd by now."""
+        """Whether the partner's conntrackd is silent, although this one has run for long enough to hear it."""
         return not self.hears_partner and self.read_at - self.started_at >= SILENCE
 
 
@@ -105,37 +107,46 @@ def ask_for_round(copying: Copying, now: float) -> Copying:
 
 
 def choose_task(copying: Copying, partner: Partner, now: float, *, is_master: bool) -> Task | None:
-    """Return what cannot wait for the next reading. Two masters send no round, which would overwrite live entries."""
-    if is_master:
-        is_asked = partner.request not in (0, copying.serving)
-        is_due = now >= copying.round_at + ROUND_INTERVAL
-        has_receiver = copying.hears_partner and not partner.is_master
-        return Task.SEND_ALL if has_receiver and (is_asked or is_due) else None
-    return Task.READ if partner.served == copying.request != copying.received else None
+    """Return the task that cannot wait for the next periodic reading of the counters, if there is one."""
+    if not is_master:
+        is_round_sent = partner.served == copying.request
+        is_round_received = copying.received == copying.request
+        return Task.READ if is_round_sent and not is_round_received else None
+    has_new_request = partner.request not in (0, copying.serving)
+    is_round_due = now >= copying.round_at + ROUND_INTERVAL
+    has_receiver = copying.hears_partner and not partner.is_master  # a round would overwrite a master's live entries
+    return Task.SEND_ALL if has_receiver and (has_new_request or is_round_due) else None
 
 
 def choose_periodic_task(copying: Copying, *, is_master: bool) -> Task:
-    """Return what is due when the time for a reading has come."""
-    has_lost_receiver = copying.round_at > -math.inf and not copying.hears_partner
-    must_disown = has_lost_receiver if is_master else copying.counters.own
+    """Return the periodic task. A backup disowns its entries, and so does a master that has lost its backup."""
+    has_sent_round = copying.round_at > -math.inf
+    has_lost_receiver = has_sent_round and not copying.hears_partner
+    must_disown = has_lost_receiver if is_master else copying.counters.own > 0
     return Task.DISOWN_ALL if must_disown else Task.READ
 
 
 def begin(copying: Copying, task: Task, partner: Partner, now: float) -> Copying:
-    """Return the state in which conntrackd gets this task."""
+    """Return the state at the start of a task, which notes the request or the announcement that the task is about."""
     if task is Task.SEND_ALL:
         return copying._replace(round_at=now, serving=partner.request or copying.serving)
-    round_at = -math.inf if task is Task.DISOWN_ALL else copying.round_at
-    packets_then = copying.packets_then if partner.served == copying.announced else math.inf
-    return copying._replace(announced=partner.served, packets_then=packets_then, round_at=round_at)
+    if task is Task.DISOWN_ALL:
+        copying = copying._replace(round_at=-math.inf)
+    if partner.served != copying.announced:
+        copying = copying._replace(announced=partner.served, packets_when_announced=math.inf)
+    return copying
 
 
 def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:
-    """Return the state after a reading."""
+    """Return the state after a reading of the counters.
+
+    A master's round is served once there is no backlog. A backup has received the announced round once no further
+    packet arrives, or it has read as many as can have been in flight.
+    """
     has_backlog = counters.queued > IN_FLIGHT
     has_heard = counters.packets != copying.counters.packets
     # Each packet has at least one message, and conntrackd reads a waiting packet before it responds again.
-    has_caught_up = not has_heard or counters.packets >= copying.packets_then + IN_FLIGHT
+    has_caught_up = not has_heard or counters.packets >= copying.packets_when_announced + IN_FLIGHT
     return copying._replace(
         counters=counters,
         read_at=now,
@@ -143,7 +154,7 @@ def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:
         refused_at=now if counters.refused - copying.counters.refused > CLASHES else copying.refused_at,
         backlog_since=min(copying.backlog_since, now) if has_backlog else math.inf,
         served=copying.served if has_backlog else copying.serving,
-        packets_then=min(copying.packets_then, counters.packets),
+        packets_when_announced=min(copying.packets_when_announced, counters.packets),
         received=copying.announced if copying.announced and has_caught_up else copying.received,
     )
 
@@ -151,5 +162,5 @@ def take_counters(copying: Copying, counters: Counters, now: float) -> Copying:
 def awaits_copy(copying: Copying, partner: Partner, now: float) -> bool:
     """Return whether this backup lacks a copy that it can expect. It waits for no conntrackd that is gone."""
     is_starting = now - copying.started_at < SILENCE
-    can_come = is_starting or (copying.hears_partner and bool(partner.request))
-    return partner.is_master and can_come and copying.received != copying.request
+    can_expect_round = is_starting or (copying.hears_partner and bool(partner.request))
+    return partner.is_master and can_expect_round and copying.received != copying.request

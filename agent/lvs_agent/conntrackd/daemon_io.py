@@ -60,8 +60,9 @@ def find_path(partner: str) -> settings.Path:
 
 def list_own_addresses(vips: Collection[str]) -> list[str]:
     """Return the addresses that stay with this host, and that it can use through a router. Raises OSError."""
-    own = set(map(ip_address, list_addresses())).difference(map(ip_address, vips))
-    return sorted(str(one) for one in own if not one.is_link_local and not one.is_loopback)[:MAX_ADDRESSES]
+    fixed = set(map(ip_address, list_addresses())).difference(map(ip_address, vips))
+    routable = [str(address) for address in fixed if not address.is_link_local and not address.is_loopback]
+    return sorted(routable)[:MAX_ADDRESSES]
 
 
 def _check_port(address: str) -> None:
@@ -79,13 +80,16 @@ def _find_family(address: str) -> socket.AddressFamily:
 
 def parse_counters(statistics: str, queues: str) -> Counters:
     """Read the output of `-s` and `-s queue`. Raises ConntrackdError."""
-    own = re.search(r"current active connections:\s*(\d+)", statistics)
+    active = re.search(r"current active connections:\s*(\d+)", statistics)
     received = re.search(r"(\d+) Pckts recv", statistics)
-    if own is None or received is None:
+    if active is None or received is None:
         raise ConntrackdError("its statistics have an unknown form")
-    refusals = re.findall(r"(?:created|updated):.*failed:\s*(\d+)", statistics.partition("external inject")[2])
+    _before, _heading, of_copies = statistics.partition("external inject")
+    refusals = re.findall(r"(?:created|updated):.*failed:\s*(\d+)", of_copies)
     queued = re.findall(r"current elements:\s*(\d+)", queues)
-    return Counters(int(own[1]), sum(map(int, queued)), int(received[1]), sum(map(int, refusals)))
+    return Counters(
+        own=int(active[1]), queued=sum(map(int, queued)), packets=int(received[1]), refused=sum(map(int, refusals))
+    )
 
 
 class Conntrackd:
@@ -97,11 +101,12 @@ class Conntrackd:
         """Write its file into the folder, and start it. ignored: the routers' own addresses. Raises OSError."""
         self.ignored = ignored
         self._loop, self._folder, self._on_end = loop, folder, on_end
-        self._command = ("conntrackd", "-C", f"{folder}/{settings.FILE}")
+        file_path = f"{folder}/{settings.FILE}"
+        self._command = ("conntrackd", "-C", file_path)
         self._complaint = ""
         _check_port(path.address)
         self._remove_files()
-        with open(self._command[-1], "w", encoding="ascii") as file:
+        with open(file_path, "w", encoding="ascii") as file:
             file.write(settings.write_file(path, folder, ignored))
         search_path = f"{os.environ.get('PATH', SYSTEM_SEARCH_PATH)}:{SYSTEM_SEARCH_PATH}"
         self._reader, writer = os.pipe()
@@ -122,17 +127,20 @@ class Conntrackd:
         loop.watch(self._reader, select.EPOLLIN, self._read_complaints)
 
     def _read_complaints(self, _events: int) -> None:
-        """Keep its first error. Its log stays out of ours, because it names connections."""
+        """Read conntrackd's stderr, keep the first error, and call `on_end` with that when the pipe closes.
+
+        The other lines stay out of the agent's log, because they name connections.
+        """
         output = os.read(self._reader, 65536).decode(errors="replace")
         if not output:
             self._on_end(self._complaint.replace("[ERROR] ", "") or "it has ended")
         for line in output.splitlines():
             is_error = "[ERROR]" in line or line.startswith("setpriv:")
             if is_error and not self._complaint:
-                self._complaint = line[max(0, line.find("[ERROR]")) :]
+                self._complaint = line[max(0, line.find("[ERROR]")) :]  # without the time before the mark
 
     def perform(self, task: Task) -> Counters | ConntrackdError:
-        """Give it a task, and return its counters afterwards. It blocks, and may run in another thread."""
+        """Give conntrackd a task, and return its counters afterwards. This blocks, and may run in another thread."""
         deadline = time.monotonic() + TIMEOUT
         while not os.path.exists(f"{self._folder}/{settings.SOCKET}") and self._is_starting(deadline):
             time.sleep(_START_POLL_INTERVAL)
@@ -147,13 +155,14 @@ class Conntrackd:
         return self._process.returncode is None and time.monotonic() < deadline
 
     def _ask(self, *arguments: str) -> str:
+        """Run conntrackd's client with these arguments, and return its output. Raises ConntrackdError."""
         result = run_program((*self._command, *arguments), timeout=TIMEOUT)
         if result.status:
             raise ConntrackdError(f"`conntrackd {' '.join(arguments)}` has failed: {result.stderr.strip()[-200:]}")
         return result.stdout
 
     def close(self) -> None:
-        """End it. The copies stay in the kernel."""
+        """Kill conntrackd, and remove its files. The copied connections stay in the kernel."""
         self._loop.forget(self._reader)
         os.close(self._reader)
         self._process.kill()

@@ -88,12 +88,13 @@ def admit_only_partner(path: Path) -> Table:
     """
     table, port = f"inet {NO_RULES.name}", f"udp dport {CONNTRACKD_PORT}"
     ip, ttl = ("ip6", "hoplimit") if ":" in path.partner else ("ip", "ttl")
-    arrives, is_partner = f"{port} {ip} daddr {path.address}", f'iifname "{path.interface}" {ip} saddr {path.partner}'
+    to_daemon = f"{port} {ip} daddr {path.address}"
+    from_partner = f'iifname "{path.interface}" {ip} saddr {path.partner}'
     content = (
         f"add chain {table} send {{ type filter hook output priority 0; }}",
         f"add rule {table} send {port} {ip} daddr {path.partner} {ip} {ttl} set 255",
         f"add chain {table} receive {{ type filter hook input priority 0; }}",
-        f"add rule {table} receive {arrives} {is_partner} {ip} {ttl} 255 accept",
-        f"add rule {table} receive {arrives} drop",
+        f"add rule {table} receive {to_daemon} {from_partner} {ip} {ttl} 255 accept",
+        f"add rule {table} receive {to_daemon} drop",
     )
     return NO_RULES._replace(content=content)

@@ -53,7 +53,7 @@ class ConntrackSync:
         self._was_master = cluster.here.master
         self._waiting: list[Callable[[], None]] = []
         self._own_addresses = self._partner_addresses = ""
-        loop.wake(self, loop.now(), self._set_rules)
+        loop.wake(self, loop.now(), self._begin_start)
 
     def close(self) -> None:
         """End conntrackd, and remove its rules. It blocks."""
@@ -65,8 +65,8 @@ class ConntrackSync:
 
     # conntrackd's life
 
-    def _set_rules(self, _now: float) -> None:
-        """Begin a start. Without the rules anybody could write into the kernel's table, so they come first."""
+    def _begin_start(self, _now: float) -> None:
+        """Close conntrackd's port to strangers, and then start it. Otherwise anybody could write into the kernel."""
         try:
             path = find_path(self.partner)
         except OSError as error:
@@ -85,10 +85,10 @@ class ConntrackSync:
             self._fail(str(error))
             return
         self._copying = copying.start(self._loop.now())
-        self._perform(Task.DISOWN_ALL)  # it has taken all that the kernel has for its own
+        self._perform(Task.DISOWN_ALL)  # at its start it regards all entries of the kernel as its own
 
     def _read_addresses(self) -> set[str]:
-        """Return the own addresses of both routers. Those of a partner that names none stay as they were."""
+        """Refresh and return the addresses of both routers without the VIPs. What cannot be read stays as it was."""
         with contextlib.suppress(OSError):
             self._own_addresses = " ".join(list_own_addresses(self._cluster.plan.vips))
         if peer := self._cluster.peers.get(self.partner):
@@ -101,11 +101,12 @@ class ConntrackSync:
             daemon.close()
 
     def _fail(self, reason: str) -> None:
+        """Stop conntrackd, note the reason, and start it again after RESTART_DELAY."""
         if reason != self._failure:
             log.warning("conntrackd does not run: %s", reason)
         self._failure = reason
         self._stop_daemon()
-        self._loop.wake(self, self._loop.now() + RESTART_DELAY, self._set_rules)
+        self._loop.wake(self, self._loop.now() + RESTART_DELAY, self._begin_start)
         self._publish()
 
     # its tasks
@@ -115,7 +116,8 @@ class ConntrackSync:
         if self._was_master != self._cluster.here.master:
             self._was_master = self._cluster.here.master
             self._copying = copying.ask_for_round(self._copying, self._loop.now())
-        if self._busy_since == math.inf and (task := self._choose_task()):
+        is_idle = self._busy_since == math.inf
+        if is_idle and (task := self._choose_task()):
             self._perform(task)
         self._release_waiting()
 
@@ -123,9 +125,10 @@ class ConntrackSync:
         return copying.choose_task(self._copying, self._read_partner(), self._loop.now(), is_master=self._was_master)
 
     def _perform_periodic_task(self, now: float) -> None:
+        """Give conntrackd its next task, or restart it if the addresses that it must ignore have changed."""
         if self._daemon is not None and self._daemon.ignored != self._read_addresses():
             self._stop_daemon()  # it reads its file only at its start
-            self._set_rules(now)
+            self._begin_start(now)
             return
         self._perform(self._choose_task() or copying.choose_periodic_task(self._copying, is_master=self._was_master))
 
@@ -138,18 +141,20 @@ class ConntrackSync:
         self._worker.run(partial(self._daemon.perform, task), partial(self._on_result, self._daemon))
 
     def _on_result(self, daemon: Conntrackd, result: Counters | ConntrackdError) -> None:
-        if daemon is not self._daemon:
+        """Take the counters with which a task has ended, and plan the next task."""
+        if daemon is not self._daemon:  # it has been stopped meanwhile
             return
         if isinstance(result, ConntrackdError):
             self._fail(str(result))
             return
-        now, before = self._loop.now(), self.make_report_fields()
-        self._copying, self._failure, self._busy_since = copying.take_counters(self._copying, result, now), "", math.inf
+        now, fields_before = self._loop.now(), self.make_report_fields()
+        self._copying = copying.take_counters(self._copying, result, now)
+        self._failure, self._busy_since = "", math.inf
         is_round_open = self._copying.served != self._copying.serving
         is_starting = not self._copying.hears_partner and not self._copying.is_deaf
         interval = SHORT_INTERVAL if is_round_open or is_starting else INTERVAL
         self._loop.wake(self, now + interval, self._perform_periodic_task)
-        if self.make_report_fields() != before:
+        if self.make_report_fields() != fields_before:
             self._on_change()
         self.update()
 
@@ -183,6 +188,7 @@ class ConntrackSync:
         self._publish()
 
     def _release_waiting(self) -> None:
+        """Call those that wait in `when_copied`, unless the copy is still awaited."""
         if self._waiting and not self.awaits_copy():
             waiting, self._waiting = self._waiting, []
             for call in waiting:
@@ -206,10 +212,8 @@ class ConntrackSync:
         now, state = self._loop.now(), self._copying
         if self.partner not in self._cluster.find_answering(now):
             return ""
-        if (
-            state.is_deaf
-            and now - max(state.heard_at, self._cluster.peers[self.partner].returning_at) > copying.PATIENCE
-        ):
+        silent_since = max(state.heard_at, self._cluster.peers[self.partner].returning_at)
+        if state.is_deaf and now - silent_since > copying.PATIENCE:
             return f"conntrackd gets no packet from {self.partner} on UDP port {CONNTRACKD_PORT}"
         if now - state.backlog_since > copying.PATIENCE:
             return f"the conntrackd of {self.partner} has not acknowledged {state.counters.queued} messages"
