@@ -33,8 +33,8 @@ class SyncPath(NamedTuple):
     def group_mac(self) -> str:
         """The group's own MAC address (RFC 1112, section 6.4; RFC 2464, section 7)."""
         number = int(ip_address(self.group))
-        mac = 0x3333 << 32 | number & 0xFFFFFFFF if ":" in self.group else 0x01005E << 24 | number & 0x7FFFFF
-        return mac.to_bytes(6, "big").hex(":")
+        prefix, mask = (0x3333_0000_0000, 0xFFFF_FFFF) if self.protocol == "ip6" else (0x0100_5E00_0000, 0x7F_FFFF)
+        return (prefix | (number & mask)).to_bytes(6, "big").hex(":")
 
 
 def send_to_each(path: SyncPath, macs: Sequence[str]) -> Table:
@@ -60,7 +60,8 @@ def receive_only_from(path: SyncPath, macs: Sequence[str]) -> Table:
     table, protocol = f"inet {NO_RECEIVING.name}", path.protocol
     # On an interface without an IPv4 address, this host's own packets have no source. But no other host sends TTL 0.
     allowed = ["ip ttl 0" if protocol == "ip" else "fib saddr . iif type local"]
-    allowed += [f"{protocol} saddr {one}" for one in path.partners if (":" in one) == (":" in path.group)]
+    is_ipv6 = protocol == "ip6"
+    allowed += [f"{protocol} saddr {partner}" for partner in path.partners if (":" in partner) == is_ipv6]
     allowed += [f"ether saddr {mac}" for mac in macs]
     content = (
         f"add chain {table} senders",

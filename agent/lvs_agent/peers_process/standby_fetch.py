@@ -60,11 +60,12 @@ class StandbyFetch:
         self._check(now)
 
     def on_fetched(self, name: str, number: int) -> None:
-        """A director confirms the request of this number."""
+        """Note that a director has fetched the connections for the request of this number."""
         if number == self._number and self.pending.pop(name, None) is not None:
             self._check(self._loop.now())
 
     def _check(self, now: float) -> None:
+        """Stop waiting for directors whose connection is gone, and for all at the deadline. Finish if none is left."""
         streams = {name: self._streams.find_stream(name) for name in self._find_answering()}
         self.pending = {name: stream for name, stream in self.pending.items() if streams.get(name) is stream}
         if self.pending and now >= self._deadline:
@@ -77,6 +78,7 @@ class StandbyFetch:
             self._finish()
 
     def _finish(self) -> None:
+        """Send the reply that the VRRP process waits for, if any."""
         reply, self._reply = self._reply, None
         if reply is not None:
             self._send(reply)

@@ -37,7 +37,7 @@ ABSENT = ""
 
 
 def choose_mac(entry: Neighbour | None, previous: str | None) -> str | None:
-    """Return the MAC address of a partner that does not tell it, or ABSENT, or None if nothing is known.
+    """Return the MAC address of a partner that reports none, or ABSENT, or None if nothing is known.
 
     entry: that of its address on the daemon's interface. The link's attempts to connect keep it up to date.
     """
@@ -52,12 +52,13 @@ def remove_leftovers(path: SyncPath) -> None:
     """Remove what a process that was killed has set. It blocks."""
     _direct_group(path, None)
     for table in (sync_partners.NO_SENDING, sync_partners.NO_RECEIVING):
-        if nftables_io.has_rules(leftover := table._replace(namespace=path.namespace)):
+        leftover = table._replace(namespace=path.namespace)
+        if nftables_io.has_rules(leftover):
             nftables_io.remove(leftover)
 
 
 def _direct_group(path: SyncPath | None, mac: str | None) -> None:
-    """Send the group's packets to this MAC address. None: to the group's own."""
+    """Set the neighbour entry of the multicast group to this MAC address. None restores the group's own."""
     if path is None:
         return
     with contextlib.suppress(OSError), inside(path.namespace):  # the interface is gone, and its entries with it
@@ -80,7 +81,7 @@ class SyncUnicast:
             for harm in ("its packets stay multicast", "its packets are accepted from any host")
         )
         self._path: SyncPath | None = None
-        self._told: Mapping[str, str] = {}
+        self._reported_macs: Mapping[str, str] = {}
         self._macs: dict[str, str | None] = {}
         self._is_new = True
         self.own_mac = ""
@@ -88,7 +89,8 @@ class SyncUnicast:
 
     def configure(self, path: SyncPath | None) -> None:
         """Use this path. None leaves the daemon's packets alone."""
-        if path is None or self._path is None or path._replace(partners=self._path.partners) != self._path:
+        differs_only_in_partners = path and self._path and path._replace(partners=self._path.partners) == self._path
+        if not differs_only_in_partners:
             _direct_group(self._path, None)
             self._macs, self.own_mac = {}, ""
         self._path = path
@@ -97,10 +99,10 @@ class SyncUnicast:
             remove_leftovers(path)
         self._update()
 
-    def on_partners(self, told: Mapping[str, str]) -> None:
-        """Take the partners that answer, each with the MAC address that it has told, or ''."""
-        if told != self._told:
-            self._told = told
+    def on_partners(self, reported_macs: Mapping[str, str]) -> None:
+        """Take the partners that answer, each with the MAC address that it reports, or ''."""
+        if reported_macs != self._reported_macs:
+            self._reported_macs = reported_macs
             self._update()
 
     def close(self) -> None:
@@ -110,22 +112,27 @@ class SyncUnicast:
             nftables_io.remove(keeper.present if keeper.failure else keeper.wanted)
 
     def _update(self, _now: float = 0.0) -> None:
-        if (path := self._path) is None:
-            self._want(self._sending, None)
-            self._want(self._receiving, None)
+        """Read the partners' MAC addresses, and direct the daemon's frames to them. This repeats at each INTERVAL."""
+        path = self._path
+        if path is None:
+            self._set_table(self._sending, None)
+            self._set_table(self._receiving, None)
             return
         self._loop.wake(self, self._loop.now() + INTERVAL, self._update)
         macs = self._find_recipients(path)
-        self._want(self._receiving, None if macs is None else sync_partners.receive_only_from(path, macs))
-        if macs is not None and len(macs) > 1:
-            self._want(self._sending, sync_partners.send_to_each(path, macs))
-            self._sending.when_applied(self._leave_group_to_rule)
+        self._set_table(self._receiving, None if macs is None else sync_partners.receive_only_from(path, macs))
+        if macs is None:  # the frames stay multicast
+            _direct_group(path, None)
+            self._set_table(self._sending, None)
+        elif len(macs) <= 1:  # without any partner, the switch discards a frame for this host's own address
+            _direct_group(path, macs[0] if macs else self.own_mac)
+            self._set_table(self._sending, None)
         else:
-            # A switch discards a frame for the port from which it has come.
-            _direct_group(self._path, None if macs is None else macs[0] if macs else self.own_mac)
-            self._want(self._sending, None)
+            self._set_table(self._sending, sync_partners.send_to_each(path, macs))
+            self._sending.when_applied(self._leave_group_to_rule)
 
     def _leave_group_to_rule(self) -> None:
+        """Restore the group's neighbour entry, now that the rule for several partners readdresses its frames."""
         if self._sending.wanted is not None:
             _direct_group(self._path, None)
 
@@ -138,7 +145,7 @@ class SyncUnicast:
                 if interface is None:
                     return None
                 self._macs = {
-                    name: self._told.get(name)
+                    name: self._reported_macs.get(name)
                     or choose_mac(neighbours_io.read_neighbour(interface.number, name), self._macs.get(name))
                     for name in path.partners
                 }
@@ -147,11 +154,13 @@ class SyncUnicast:
             return None
         macs = set(self._macs.values())
         is_shared = self.own_mac in macs  # as with a daemon on the interface of `use_vmac`
-        return None if None in macs or is_shared else sorted(filter(None, macs))
+        if None in macs or is_shared:
+            return None
+        return sorted(mac for mac in macs if mac)  # without ABSENT
 
     @staticmethod
-    def _want(keeper: TableKeeper[Table], table: Table | None) -> None:
-        """Unlike `keep`, this leaves the retries of a table that has failed to the keeper."""
+    def _set_table(keeper: TableKeeper[Table], table: Table | None) -> None:
+        """Give a keeper this table if it has another. Unlike `keep`, this does not retry a table that has failed."""
         if table != keeper.wanted:
             keeper.set(table)
 

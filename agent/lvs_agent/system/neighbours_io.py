@@ -37,7 +37,7 @@ class Neighbour(NamedTuple):
 
 
 def read_ethernet(name: str) -> Ethernet | None:
-    """Return the interface of this name, or None if it is of another kind. Raises OSError."""
+    """Return the interface of this name, or None if it is not Ethernet. Raises OSError."""
     body = bytes(_IFINFOMSG.size) + netlink.attribute(_IFLA_IFNAME, octets(name) + b"\0")
     reply = netlink_io.request(netlink_io.ROUTE, netlink.frame(_RTM_GETLINK, netlink.REQUEST, 1, body))[0].body
     kind, index = _IFINFOMSG.unpack_from(reply)
@@ -56,16 +56,16 @@ def read_neighbour(index: int, address: str) -> Neighbour | None:
             return None
         raise
     _family, _index, state = _NDMSG.unpack_from(reply)
-    return Neighbour(state, bytes(netlink.attributes(reply[_NDMSG.size :]).get(_NDA_LLADDR, b"")).hex(":"))
+    mac = netlink.attributes(reply[_NDMSG.size :]).get(_NDA_LLADDR, b"")
+    return Neighbour(state, mac.hex(":"))
 
 
 def write_neighbour(index: int, address: str, entry: Neighbour) -> None:
     """Add or replace the entry of an address on an interface. Raises OSError."""
     mac = netlink.attribute(_NDA_LLADDR, bytes.fromhex(entry.mac.replace(":", "")))
     flags = netlink.REQUEST | netlink.ACK | netlink.CREATE | netlink.REPLACE
-    netlink_io.request(
-        netlink_io.ROUTE, netlink.frame(_RTM_NEWNEIGH, flags, 1, _encode(index, address, entry.state) + mac)
-    )
+    body = _encode(index, address, entry.state) + mac
+    netlink_io.request(netlink_io.ROUTE, netlink.frame(_RTM_NEWNEIGH, flags, 1, body))
 
 
 def _encode(index: int, address: str, state: int) -> bytes:

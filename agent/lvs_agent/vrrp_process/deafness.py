@@ -42,8 +42,8 @@ class Deafness:
         self._down: set[str] = set()
 
     def doubt(self, routers: Iterable[VirtualRouter]) -> None:
-        """Wait for a sign that the links of these routers pass frames."""
-        doubted = [router for router in routers if _is_protected(router)]
+        """Regard these routers as deaf until there is a sign that their links pass frames."""
+        doubted = [router for router in routers if _can_be_deaf(router)]
         self._deaf.update(doubted)
         for router in doubted:
             self._loop.cancel((self, router))
@@ -55,10 +55,13 @@ class Deafness:
             self._traffic.await_frame(interface, functools.partial(self._on_frame, interface))
 
     def follow_links(self, links: link.Links) -> None:
-        """Take the interfaces before debouncing: a switch port blocks after the shortest loss of its carrier too."""
-        names = {router.plan.interface for router in self._routers.values() if _is_protected(router)}
+        """Regard the routers as deaf whose interface has come up again.
+
+        links: before debouncing, because a switch port blocks after the shortest loss of its carrier too.
+        """
+        names = {router.plan.interface for router in self._routers.values() if _can_be_deaf(router)}
         was_down = self._down
-        self._down = {name for name in names for each in (link.named(links, name),) if each is None or not each.up}
+        self._down = {name for name in names if not _is_up(links, name)}
         if returned := was_down - self._down:
             self.doubt(router for router in self._routers.values() if router.plan.interface in returned)
 
@@ -66,17 +69,19 @@ class Deafness:
         """Lower the priority of a backup that is about to take over, so that already its first advert has it."""
         if router in self._deaf:
             machines = (member.machine for member in self._find_group(router))
-            if all(each.wants_master or (each.deadline is not None and each.deadline <= now) for each in machines):
+            waiting = [machine for machine in machines if not machine.wants_master]
+            if all(machine.deadline is not None and machine.deadline <= now for machine in waiting):
                 self._lower(router)
 
     def on_advert(self, router: VirtualRouter, state_before: State) -> None:
-        """Follow an advert that a router has handled."""
+        """End the deafness of a router that has just handled an advert."""
         if router in self._deaf:
             if state_before is State.MASTER and router.machine.state is State.BACKUP:
                 router.advertise(DEAF_PRIORITY)  # the master then announces its VIPs, for which this host has answered
             self._trust(router)
 
     def _on_frame(self, interface: str) -> None:
+        """End the deafness of an interface's routers later, when they would have heard the adverts of any master."""
         for router in self._routers.values():
             if router in self._deaf and router.plan.interface == interface:
                 settings = router.plan.settings
@@ -84,11 +89,12 @@ class Deafness:
                 self._loop.wake((self, router), heard_by, functools.partial(self._trust, router))
 
     def _lower(self, router: VirtualRouter) -> None:
+        """Give a router the low priority, if all members of its sync group are deaf."""
         if self._deaf.issuperset(self._find_group(router)):
             self._arbiter.add(router.plan.name, Reason.HEARS_NOBODY)
 
     def _trust(self, router: VirtualRouter, _now: float = 0.0) -> None:
-        """One member that hears is enough, because a network of a group may be idle."""
+        """End the deafness of a router. All of its sync group get their priorities back: some networks may be idle."""
         self._deaf.discard(router)
         if self._routers.get(router.plan.name) is router:
             for name in self._list_members(router.plan.name):
@@ -98,7 +104,15 @@ class Deafness:
         return [self._routers[name] for name in self._list_members(router.plan.name)]
 
 
-def _is_protected(router: VirtualRouter) -> bool:
-    """With preemption, the higher priority is meant to win. A file without a link gets plain VRRP."""
+def _can_be_deaf(router: VirtualRouter) -> bool:
+    """Return whether deafness applies to a router: only with a peer link and nopreempt.
+
+    With preemption, the higher priority is meant to win. A file without a link gets plain VRRP.
+    """
     settings = router.plan.settings
     return settings.linked and not settings.preempt and bool(router.plan.interface)
+
+
+def _is_up(links: link.Links, name: str) -> bool:
+    interface = link.named(links, name)
+    return interface is not None and interface.up

@@ -27,7 +27,7 @@ _IDENT, _TIMEOUT = "\0stale flows", 60.0
 
 
 class StaleFlows:
-    """Runs one job at a time. `start` runs a job."""
+    """Collects the VIPs that have moved, and has the helper process delete their flows. `start` gives it a job."""
 
     def __init__(self, loop: Loop, start: Callable[[Job], None]) -> None:
         self._loop, self._start = loop, start
@@ -36,7 +36,7 @@ class StaleFlows:
         self._running: Job | None = None
 
     def on_moved(self, vips: frozenset[bytes], *, is_master: bool) -> None:
-        """Call it after the packed addresses are set or removed."""
+        """Note that these packed VIPs have just been set on this host, or removed from it."""
         if is_master:
             self._arrived |= vips
         else:
@@ -49,7 +49,7 @@ class StaleFlows:
             self._start(self._running)
 
     def take_results(self, results: list[tuple[str, int]], outputs: Mapping[str, str]) -> list[tuple[str, int]]:
-        """Evaluate the result of our job, and return the others. outputs: the failures, by ident."""
+        """Handle the end of this class's job, and return the other results. outputs: the failures, by ident."""
         for ident, status in results:
             if ident == _IDENT:
                 self._running = None
@@ -64,6 +64,7 @@ class StaleFlows:
             self._loop.wake(self, self._loop.now() + DELAY, self._run)
 
     def _run(self, _now: float) -> None:
+        """Start one job for all VIPs that have moved since the last, unless the kernel tracks no connections."""
         call = functools.partial(forget_stale_flows, self._left, self._arrived)
         self._left = self._arrived = frozenset()
         if tracks_flows():
