@@ -3,7 +3,8 @@
 """Expands a short form as the roles do, and compares it with the long form that it was made from. Pure.
 
 A value that only the short form has is a change of behaviour, which the user is told. Any other difference would lose
-something that the user has written, and is an objection.
+something that the user has written, and is an objection. A node is a director's name. `steps` are the keys and indexes
+that lead to a value, such as ("virtual_servers", 0, "delay_loop").
 """
 
 from __future__ import annotations
@@ -26,8 +27,8 @@ from .source import DIFFERENT
 
 Block = dict[str, Any]
 ROOT, ROUTERS, SERVICES, SETTINGS = "lvs_cluster", "vrrp_instances", "virtual_servers", "global_defs"
-_BLOCKS = {ROUTERS: model.VrrpInstance, SERVICES: model.VirtualServer, SETTINGS: model.GlobalDefs}
-_PLACES = {ROUTERS: "beside `vip`", SERVICES: "beside `type`"}
+_BLOCK_CLASSES = {ROUTERS: model.VrrpInstance, SERVICES: model.VirtualServer, SETTINGS: model.GlobalDefs}
+_WHERE_TO_WRITE = {ROUTERS: "beside `vip`", SERVICES: "beside `type`"}
 _EFFECTS = {
     "delay_loop": "seconds between two checks of a server, unless it or its check has a value of its own",
     "delay_before_retry": "seconds until a failed check is repeated, unless the server or check has a value of its own",
@@ -37,11 +38,11 @@ _EFFECTS = {
     "lvs_sync_daemon": "the directors tell each other their connections, and do so at once",
 }
 """In place of the help of these keywords, which does not say what clients notice."""
-_LINK = (
+_PEER_LINK_CHANGE = (
     "peer_link is now true: the directors talk over the peer link, with a key that the roles manage",
     "to do without it, write `peer_link: false`",
 )
-_SWITCHES = (
+_SWITCHES_CHANGE = (
     (
         f"{', '.join(keys.SWITCHES)} are now true: a play refuses to remove a working service, fails if the cluster"
         " does not serve, and prepares every host of the inventory that is a real server"
@@ -54,7 +55,7 @@ _MAX_NAMES = 4
 
 
 class Comparison(NamedTuple):
-    """objection: why the short form cannot stand for the long one, or ''."""
+    """A short form with its changes of behaviour. objection: why it cannot stand for the long form, or ''."""
 
     short_form: Block
     objection: str
@@ -71,51 +72,65 @@ class _File(NamedTuple):
 
 def compare(long_form: Block, short_form: Block, nodes: Sequence[str], *, keepalived: bool) -> Comparison:
     """Compare the files that each director gets from the two forms, whose blocks must come in the same order."""
-    names_by_change: dict[tuple[str, str], dict[str, None]] = {}
+    blocks_by_change: dict[tuple[str, str], list[str]] = {}
     for node in nodes or [""]:
-        expanded = expansion.expand(directors.select(short_form, node)[0], ROOT, has_keepalived=keepalived)
-        for finding in (*expanded.errors, *expanded.warnings):
-            return Comparison(short_form, f"in the short form, {finding.message}")
-        before, after = _write_file(directors.select(long_form, node)[0], node), _write_file(expanded.config, node)
-        for code in sorted(after.complaints.keys() - before.complaints.keys()):
-            return Comparison(short_form, f"in the short form, {after.complaints[code]}")
+        short_of_node, *_ = directors.select(short_form, node)
+        long_of_node, *_ = directors.select(long_form, node)
+        expanded = expansion.expand(short_of_node, ROOT, has_keepalived=keepalived)
+        findings = [*expanded.errors, *expanded.warnings]
+        if findings:
+            return Comparison(short_form, f"in the short form, {findings[0].message}")
+        before, after = _render_file(long_of_node, node), _render_file(expanded.config, node)
+        new_codes = after.complaints.keys() - before.complaints.keys()
+        if new_codes:
+            return Comparison(short_form, f"in the short form, {after.complaints[min(new_codes)]}")
         if not before.values or not after.values:
             return Comparison(short_form, "the description has errors")
-        for steps in documents.list_paths(before.values, after.values):
-            if documents.value_at(before.values, steps) is not None or steps[0] == "vrrp_sync_groups":
+        for steps in documents.list_paths(before.values, after.values):  # those whose values differ
+            section = str(steps[0])
+            is_addition = documents.value_at(before.values, steps) is None
+            if not is_addition or section == "vrrp_sync_groups":
                 return Comparison(short_form, f"the short form would change {_format_keyword(steps)}")
-            for change in _describe(steps, documents.value_at(after.masked, steps)):
-                names = names_by_change.setdefault(change, {})
-                if steps[0] in _PLACES:
-                    names[name_block(str(steps[0]), after.masked[steps[0]][steps[1]])] = None
+            for change in _describe_addition(steps, documents.value_at(after.masked, steps)):
+                block_names = blocks_by_change.setdefault(change, [])
+                if section in (ROUTERS, SERVICES):
+                    block_number = steps[1]
+                    block_names.append(name_block(section, after.masked[section][block_number]))
+    blocks_by_change[_SWITCHES_CHANGE] = []
     changes = [
-        Finding(WARNING, DIFFERENT, f"{_join(list(names))}{message}", remedy, path=ROOT)
-        for (message, remedy), names in {**names_by_change, _SWITCHES: {}}.items()
+        Finding(WARNING, DIFFERENT, f"{_format_prefix(block_names)}{message}", remedy, path=ROOT)
+        for (message, remedy), block_names in blocks_by_change.items()
     ]
     return Comparison(short_form, "", changes)
 
 
-def name_block(key: str, block: Block) -> str:
-    """Return the name of an instance, or what a virtual server listens to."""
-    for variant in block.get(directors.BY_DIRECTOR, {}).values():
+def name_block(section: str, block: Block) -> str:
+    """Return the name of an instance, or what a virtual server listens to. section: ROUTERS or SERVICES."""
+    for variant in block.get(directors.BY_DIRECTOR, {}).values():  # if the directors differ, the last variant counts
         block = variant or block
-    words = ("name",) if key == ROUTERS else ("address", "port", "protocol", "group")
-    mark = [f"fwmark {block['fwmark']}"] if "fwmark" in block else []
-    return " ".join([*mark, *(str(block[word]) for word in words if word in block)])
+    keywords = ("name",) if section == ROUTERS else ("address", "port", "protocol", "group")
+    words = [f"fwmark {block['fwmark']}"] if "fwmark" in block else []
+    words += [str(block[keyword]) for keyword in keywords if keyword in block]
+    return " ".join(words)
 
 
-def _join(names: Sequence[str]) -> str:
+def _format_prefix(block_names: Sequence[str]) -> str:
+    """Return the start of a message about these blocks, such as "a, b, c, d and 2 more: ", or '' for none."""
+    names = list(dict.fromkeys(block_names))
     more = f" and {len(names) - _MAX_NAMES} more" if len(names) > _MAX_NAMES else ""
     return f"{', '.join(names[:_MAX_NAMES])}{more}: " if names else ""
 
 
-def _write_file(long_form: Block, node: str) -> _File:
-    """Return a director's file without the values that only the inventory knows. It has no values after an error."""
+def _render_file(long_form: Block, node: str) -> _File:
+    """Write a director's file from the long form and read it back. After an error, the result has only complaints.
+
+    What only the inventory knows, such as the peers' addresses, is left out or replaced.
+    """
     config = peer_link.expand(long_form, node, ROOT)[0]
     if "peer_key" in config.get(SETTINGS, ()):
         config[SETTINGS] = {"peers": [_ANY_PEER], **config[SETTINGS]}
     config[ROUTERS] = [
-        {word: value for word, value in router.items() if word != "directors" and value != PEERS}
+        {keyword: value for keyword, value in router.items() if keyword != "directors" and value != PEERS}
         for router in config.get(ROUTERS, ())
     ]
     try:
@@ -123,14 +138,17 @@ def _write_file(long_form: Block, node: str) -> _File:
     except shorthand.NeedsPlayError:
         return _File({}, {}, {"missing-value": f"{node or 'a director'} would get a value from its facts"})
     if rendered.text is None:
-        return _File({}, {}, {one.code: one.message for one in rendered.findings if one.level == ERROR})
+        return _File({}, {}, {finding.code: finding.message for finding in rendered.findings if finding.level == ERROR})
     reading = read(rendered.text, ROOT)
-    complaints = {one.code: one.message for one in strictly(reading.findings) if one.level != NOTE}
+    complaints = {finding.code: finding.message for finding in strictly(reading.findings) if finding.level != NOTE}
     return _File(_list_values(reading.document, mask=False), _list_values(reading.document, mask=True), complaints)
 
 
 def _list_values(document: model.Document, *, mask: bool) -> Block:
-    """Return a file's values with the defaults that short_form.py writes or leaves out, and the checks by kind."""
+    """Return a file's values in a form in which equal behaviour compares equal. mask: hide the secrets.
+
+    The defaults that short_form.py writes or leaves out are filled in, and a server's checks are grouped by keyword.
+    """
     values = documents.meaning(document, mask=mask)
     for router, instance in zip(values.get(ROUTERS, ()), document.vrrp_instances):
         router["version"] = effective.version(document, instance)
@@ -141,40 +159,45 @@ def _list_values(document: model.Document, *, mask: bool) -> Block:
         service.setdefault("lvs_method", {"method": "NAT"})
         for server in service.get("real_servers", ()):
             server.setdefault("weight", service.get("weight", 1))
-            for word, options in (pair for check in server.pop("checks", ()) for pair in check.items()):
-                server.setdefault(word, []).append(options)
+            for check in server.pop("checks", ()):
+                for keyword, options in check.items():
+                    server.setdefault(keyword, []).append(options)
     return values
 
 
 def _format_keyword(steps: Sequence[str | int]) -> str:
-    """Return the keyword of a path, with those of the blocks that it is in below an instance, service or server."""
-    words = [step for step in steps if isinstance(step, str) and step not in (*_BLOCKS, "real_servers")]
-    return ".".join(words or map(str, steps[:1]))
+    """Return a name such as HTTP_GET.retry: the steps without indexes and outer blocks, or else the first step."""
+    keywords = [step for step in steps if isinstance(step, str) and step not in (*_BLOCK_CLASSES, "real_servers")]
+    return ".".join(keywords or map(str, steps[:1]))
 
 
-def _describe(steps: Sequence[str | int], value: Any) -> Iterator[tuple[str, str]]:
-    """Yield the message and the remedy for a value that the short form adds, unless it changes nothing."""
-    path = _format_keyword(steps)
-    word = path.partition(".")[0]
-    if word in ("peer_key", "peers"):
-        yield _LINK
+def _describe_addition(steps: Sequence[str | int], value: Any) -> Iterator[tuple[str, str]]:
+    """Yield the message and the remedy for a value that the short form adds, unless the value is the default."""
+    section, name = str(steps[0]), _format_keyword(steps)
+    keyword = name.partition(".")[0]
+    is_option, is_check = name != keyword, keyword in shorthand.CHECKS
+    if keyword in ("peer_key", "peers"):
+        yield _PEER_LINK_CHANGE
         return
-    is_check = word in shorthand.CHECKS
-    if is_check and word == path:
-        yield (
-            f"each server also gets {word} {json.dumps(value[0])}",
-            f"to do without it, write `{word}: false` beside `type`",
-        )
+    if is_check and not is_option:
+        message = f"each server also gets {keyword} {json.dumps(value[0])}"
+        yield message, f"to do without it, write `{keyword}: false` beside `type`"
         return
-    block = _BLOCKS.get(str(steps[0]), model.Document)
-    keyword = next((one for one in spec(block).keywords if one.attribute == word), None)
-    default = keyword.default if keyword and word == path else None
+    declarations = spec(_BLOCK_CLASSES.get(section, model.Document)).keywords
+    declared = next((declaration for declaration in declarations if declaration.attribute == keyword), None)
+    default = declared.default if declared and not is_option else None
     if value == default:
         return
-    effect = _EFFECTS.get(word, keyword.help if keyword and not is_check else "")
-    old = "false" if value is True else f"{default:g}" if isinstance(default, (int, float)) else ""
-    place = _PLACES.get(str(steps[0])) if word == path else None
-    yield (
-        f"{path} is now {json.dumps(value)}{effect and ': '}{effect}",
-        f"to keep the old value, write `{word}: {old}` {place}" if old and place else "",
-    )
+    message = f"{name} is now {json.dumps(value)}"
+    effect = _EFFECTS.get(keyword, declared.help if declared and not is_check else "")
+    old_value, remedy = _format_old_value(value, default), ""
+    if old_value and not is_option and section in _WHERE_TO_WRITE:
+        remedy = f"to keep the old value, write `{keyword}: {old_value}` {_WHERE_TO_WRITE[section]}"
+    yield f"{message}: {effect}" if effect else message, remedy
+
+
+def _format_old_value(new_value: object, default: object) -> str:
+    """Return what the user can write to undo a new value, or '' if that is neither a switch nor a number."""
+    if new_value is True:
+        return "false"
+    return f"{default:g}" if isinstance(default, (int, float)) else ""

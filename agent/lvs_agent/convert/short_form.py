@@ -9,15 +9,16 @@ form's, except where that would change what clients or peers rely on. short_chan
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any, NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.findings import NOTE, Finding
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import BY_DIRECTOR
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import has_key
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import has_nested_key
 
 from . import short_changes
-from .short_changes import ROUTERS, SERVICES, Block
+from .short_changes import ROUTERS, SERVICES, Block, Comparison
 from .source import KEPT
 
 _ADDRESS = re.compile(r"(?P<address>[\w.:]+)(?:/(?P<prefixlen>\d+))?(?: dev (?P<dev>\S+))?")
@@ -37,7 +38,10 @@ class _MisfitError(Exception):
 
 
 class _Item(NamedTuple):
-    """A block in the short form. key, number: its place in the description. addresses: the items of `vip`."""
+    """A block that has been rewritten in the short form.
+
+    key, number: its place in the description, such as virtual_servers[2]. addresses: an instance's items of `vip`.
+    """
 
     key: str
     number: int
@@ -46,50 +50,71 @@ class _Item(NamedTuple):
 
 
 def shorten(description: Block, nodes: Sequence[str], *, keepalived: bool) -> tuple[Block, list[Finding]]:
-    """Return the new description, a note for each block that stays, and a warning for each change of behaviour."""
-    reasons: dict[tuple[str, int], str] = {}
+    """Return the new description, a note for each block that stays, and a warning for each change of behaviour.
+
+    nodes: the names of the directors. keepalived: whether that will be their engine.
+    """
+    misfits: dict[tuple[str, int], str] = {}  # why a block stays in the long form, by its key and number
     items = []
-    for key, rewrite in ((ROUTERS, _rewrite_router), (SERVICES, _rewrite_service)):
+    for key in (ROUTERS, SERVICES):
         for number, block in enumerate(_list_blocks(description, key)):
             try:
-                items.append(_Item(key, number, *rewrite(block, description)))
+                if key == ROUTERS:
+                    items.append(_Item(key, number, *_rewrite_router(block, description)))
+                else:
+                    items.append(_Item(key, number, _rewrite_service(block)))
             except _MisfitError as misfit:
-                reasons[key, number] = str(misfit)
-
-    def compare(chosen: Sequence[_Item]) -> short_changes.Comparison:
-        """Compare, if need be without redispatch: its sysctl holds for all services, so one may rule it out."""
-        long_form = _reorder(description, chosen)
-        for variant in (chosen, [_without_redispatch(item) for item in chosen]):
-            result = short_changes.compare(long_form, _assemble(description, variant), nodes, keepalived=keepalived)
-            if "redispatch" not in result.objection:
-                break
-        return result
-
-    def select_fitting(chosen: list[_Item], candidates: list[_Item]) -> list[_Item]:
-        """Add as many candidates as fit. A comparison reads the whole file, so they are tried by halves."""
-        objection = compare([*chosen, *candidates]).objection if candidates else ""
-        if not objection:
-            return [*chosen, *candidates]
-        if len(candidates) == 1:
-            reasons[candidates[0].key, candidates[0].number] = objection
-            return chosen
-        half = len(candidates) // 2
-        return select_fitting(select_fitting(chosen, candidates[:half]), candidates[half:])
-
+                misfits[key, number] = str(misfit)
+    compare = partial(_compare, description, nodes, keepalived=keepalived)
     comparison = compare(items)
     if comparison.objection:
-        items = select_fitting([], items)
+        items = _select_fitting(compare, [], items, misfits)
         comparison = compare(items)
     notes = [
         _note(f"{short_changes.name_block(key, description[key][number])} stays in {key}: {reason}")
-        for (key, number), reason in reasons.items()
+        for (key, number), reason in misfits.items()
     ]
     if not items:
         return description, [*notes, _note("nothing fits the short form, so this is the long form")]
     return comparison.short_form, [*notes, *_suggest_tracks(comparison.short_form), *comparison.changes]
 
 
+def _compare(description: Block, nodes: Sequence[str], items: Sequence[_Item], *, keepalived: bool) -> Comparison:
+    """Compare the description with the short form that has these items, if need be without the default redispatch.
+
+    The sysctl that redispatch needs holds for all services, so one service can rule it out for all.
+    """
+    long_form = _reorder(description, items)
+    comparison = short_changes.compare(long_form, _assemble(description, items), nodes, keepalived=keepalived)
+    if "redispatch" not in comparison.objection:
+        return comparison
+    short_form = _assemble(description, [_without_redispatch(item) for item in items])
+    return short_changes.compare(long_form, short_form, nodes, keepalived=keepalived)
+
+
+def _select_fitting(
+    compare: Callable[[list[_Item]], Comparison],
+    accepted: list[_Item],
+    candidates: list[_Item],
+    misfits: dict[tuple[str, int], str],
+) -> list[_Item]:
+    """Return the accepted items and all candidates that raise no objection. Record the others in misfits.
+
+    A comparison reads the whole file, so the candidates are bisected and not tried one by one.
+    """
+    objection = compare([*accepted, *candidates]).objection if candidates else ""
+    if not objection:
+        return [*accepted, *candidates]
+    if len(candidates) == 1:
+        misfits[candidates[0].key, candidates[0].number] = objection
+        return accepted
+    half = len(candidates) // 2
+    accepted = _select_fitting(compare, accepted, candidates[:half], misfits)
+    return _select_fitting(compare, accepted, candidates[half:], misfits)
+
+
 def _without_redispatch(item: _Item) -> _Item:
+    """Return a TCP service with `redispatch: false`, unless the user has written that keyword. Other items stay."""
     is_tcp = item.key == SERVICES and item.keywords["type"] != "udp" and item.keywords.get("protocol") != "UDP"
     keywords = {**item.keywords, "redispatch": item.keywords.get("redispatch", False)}
     return item._replace(keywords=keywords) if is_tcp else item
@@ -104,119 +129,141 @@ def _list_blocks(description: Block, key: str) -> list[Block]:
     return blocks if isinstance(blocks, list) else []
 
 
-def _require(block: Block, *words: str) -> None:
-    """Raise _MisfitError unless all directors have the same value for each of these keywords."""
-    for word in words:
-        if BY_DIRECTOR in block or has_key(block.get(word), BY_DIRECTOR):
-            raise _MisfitError(f"its {word} differs between the directors")
-        if not block.get(word):
-            raise _MisfitError(f"it has no {word}")
+def _require_uniform(block: Block, *keywords: str) -> None:
+    """Raise _MisfitError unless the block has each of these keywords, with the same value on all directors."""
+    for keyword in keywords:
+        if BY_DIRECTOR in block or has_nested_key(block.get(keyword), BY_DIRECTOR):
+            raise _MisfitError(f"its {keyword} differs between the directors")
+        if not block.get(keyword):
+            raise _MisfitError(f"it has no {keyword}")
 
 
 def _rewrite_router(router: Block, description: Block) -> tuple[Block, list[Block]]:
     """Return the keywords of an instance, and an item of `vip` for each of its addresses."""
-    _require(router, "virtual_ipaddress", "virtual_router_id")
+    _require_uniform(router, "virtual_ipaddress", "virtual_router_id")
     if "interface" not in router:
         raise _MisfitError("it has no interface")
-    if len(description[ROUTERS]) > 1 and router.keys().isdisjoint(_PREFERENCES):
+    has_other_instances = len(description[ROUTERS]) > 1
+    if has_other_instances and router.keys().isdisjoint(_PREFERENCES):
         raise _MisfitError("without a priority it would move with the others; convert the files of all directors")
     addresses = [_rewrite_address(line) for line in router["virtual_ipaddress"]]
-    if len(description[ROUTERS]) > 1 and len(addresses) > 1:
+    if has_other_instances and len(addresses) > 1:
         raise _MisfitError("beside other instances, each of its addresses would repeat all its keywords")
-    keywords = {word: value for word, value in router.items() if word != "virtual_ipaddress"}
-    hosts = {item["address"].partition("/")[0] for item in addresses}
-    is_ipv4 = not any(":" in host for host in hosts)
+    keywords = {keyword: value for keyword, value in router.items() if keyword != "virtual_ipaddress"}
+    vips = {item["address"].partition("/")[0] for item in addresses}
+    is_ipv4 = not any(":" in vip for vip in vips)
     if is_ipv4 and "authentication" not in router and description.get("global_defs", {}).get("vrrp_version") != 3:
         keywords.setdefault("version", 2)  # versions 2 and 3 ignore each other's adverts
-    balanced = {str(service.get("address")) for service in _list_blocks(description, SERVICES)}
-    if not hosts <= balanced and router.keys().isdisjoint(("state", "preempt_delay")):
-        keywords.setdefault("nopreempt", False)
+    balanced_vips = {str(service.get("address")) for service in _list_blocks(description, SERVICES)}
+    if not vips <= balanced_vips and router.keys().isdisjoint(("state", "preempt_delay")):
+        keywords.setdefault("nopreempt", False)  # the short form would give a VIP without a service no failback
     return keywords, addresses
 
 
 def _rewrite_address(line: str | Block) -> Block:
-    match = _ADDRESS.fullmatch(line) if isinstance(line, str) else None
-    parts = match.groupdict() if match else line
-    others = ["options"] if isinstance(parts, str) else sorted(parts.keys() - _ADDRESS.groupindex.keys())
-    if isinstance(parts, str) or others:
-        raise _MisfitError(f"an address in `vip` takes no {', '.join(others)}")
-    length = parts.get("prefixlen")
+    """Return the item of `vip` for a line of virtual_ipaddress. Raises _MisfitError for any option but `dev`."""
+    if isinstance(line, str):
+        match = _ADDRESS.fullmatch(line)
+        if not match:
+            raise _MisfitError("an address in `vip` takes no options")
+        line = match.groupdict()
+    other_options = sorted(line.keys() - {"address", "prefixlen", "dev"})
+    if other_options:
+        raise _MisfitError(f"an address in `vip` takes no {', '.join(other_options)}")
+    length = line.get("prefixlen")
     if length is None:  # the short form would take that of the director's network
-        length = 128 if ":" in parts["address"] else 32
-    return {"address": f"{parts['address']}/{length}", **({"dev": parts["dev"]} if parts.get("dev") else {})}
+        length = 128 if ":" in line["address"] else 32
+    item = {"address": f"{line['address']}/{length}"}
+    return {**item, "dev": line["dev"]} if line.get("dev") else item
 
 
-def _rewrite_service(service: Block, _description: Block) -> tuple[Block, list[Block]]:
-    """Return the item of `services` for a virtual server. It adds nothing to `vip`."""
+def _rewrite_service(service: Block) -> Block:
+    """Return the item of `services` for a virtual server. Checks that all real servers share go into the item."""
     if "fwmark" in service or "group" in service:
         raise _MisfitError("it has a firewall mark or a group in place of one address and port")
-    _require(service, "address", "port", "protocol")
-    if service["protocol"] not in ("TCP", "UDP") or not service.keys().isdisjoint(("backup_real_servers", "dns_pool")):
+    _require_uniform(service, "address", "port", "protocol")
+    if service["protocol"] not in ("TCP", "UDP") or "backup_real_servers" in service or "dns_pool" in service:
         raise _MisfitError("a type is for TCP or UDP, and one list of real_servers")
     servers = _list_blocks(service, "real_servers")
-    first, *others = [_list_checks(server, service) for server in servers or [{}]]
-    shared = {word: dict(options) for word, options in first}
-    kind = _choose_type(service["protocol"], shared)
-    has_same_checks = len(shared) == len(first) and all(checks == first for checks in others)
-    item: Block = {"type": kind, "vip": service["address"], "port": service["port"]}
-    if service["port"] == _USUAL_PORTS.get(kind):
-        del item["port"]
-    if has_same_checks:
-        item.update(_rewrite_checks(kind, shared, service))
-    implied = {"address", "port", "real_servers", *(() if kind == "dns" else ("protocol",))}
-    item.update({word: value for word, value in service.items() if word not in implied})
+    # A service without servers is refused like a server without checks.
+    first_checks, *other_servers_checks = [_list_checks(server, service) for server in servers or [{}]]
+    checks_by_keyword = {keyword: dict(options) for keyword, options in first_checks}
+    repeats_keyword = len(checks_by_keyword) < len(first_checks)
+    shares_checks = not repeats_keyword and all(checks == first_checks for checks in other_servers_checks)
+    type_name = _choose_type(service["protocol"], checks_by_keyword)
+    item: Block = {"type": type_name, "vip": service["address"]}
+    if service["port"] != _USUAL_PORTS.get(type_name):
+        item["port"] = service["port"]
+    if shares_checks:
+        item.update(_rewrite_checks(type_name, checks_by_keyword, service))
+    left_out = {"address", "port", "real_servers"}
+    if type_name != "dns":  # the only type with two protocols
+        left_out.add("protocol")
+    item.update({keyword: value for keyword, value in service.items() if keyword not in left_out})
     _keep_balancing(item)
-    item["real_servers"] = [_rewrite_server(server, service, keeps_checks=not has_same_checks) for server in servers]
-    return item, []
+    item["real_servers"] = [_rewrite_server(server, service, keeps_checks=not shares_checks) for server in servers]
+    return item
 
 
 def _list_checks(server: Block, service: Block) -> list[tuple[str, Block]]:
-    """Return a server's checks. A type lets clients stay on a server that fails, so none may ask for a role."""
+    """Return the keyword and the options of each check of a real server.
+
+    Raises _MisfitError if a check may ask for a role such as the primary: a type lets clients stay on a failed server.
+    """
     if BY_DIRECTOR in server or any(BY_DIRECTOR in check for check in server.get("checks", ())):
         raise _MisfitError("its real servers or their checks differ between the directors")
-    checks = [(word, options or {}) for check in server.get("checks", ()) for word, options in check.items()]
+    checks = [(keyword, options or {}) for check in server.get("checks", ()) for keyword, options in check.items()]
     if not checks:
         raise _MisfitError("a type would check a server that has no check")
-    own = {"connect_ip": server.get("address"), "connect_port": server.get("port") or service["port"], "hosts": None}
-    for word, options in checks:
-        is_elsewhere = any(options.get(option, value) != value for option, value in own.items())
-        if word not in _CHECKS_OF_HEALTH or is_elsewhere:
-            check = f"{word} of another port or address" if word in _CHECKS_OF_HEALTH else word
+    port = server.get("port") or service["port"]
+    default_target = {"connect_ip": server.get("address"), "connect_port": port, "hosts": None}
+    for keyword, options in checks:
+        is_elsewhere = any(options.get(option, value) != value for option, value in default_target.items())
+        if keyword not in _CHECKS_OF_HEALTH or is_elsewhere:
+            check = f"{keyword} of another port or address" if keyword in _CHECKS_OF_HEALTH else keyword
             raise _MisfitError(f"its {check} may ask for a role, and a type lets clients stay on a server that fails")
     return checks
 
 
 def _choose_type(protocol: str, checks: Mapping[str, Block]) -> str:
+    """Return the `type` that suits a service's protocol and its checks, which are given by keyword."""
     if "DNS_CHECK" in checks:
         return "dns"
     if protocol == "UDP":
         return "udp"
-    return next((kind for kind, word in _PAGE_CHECKS.items() if word in checks), "tcp")
+    return next((type_name for type_name, keyword in _PAGE_CHECKS.items() if keyword in checks), "tcp")
 
 
-def _rewrite_checks(kind: str, checks: dict[str, Block], service: Block) -> Block:
-    """Return the keys of a service for the checks that all its servers have."""
+def _rewrite_checks(type_name: str, checks: dict[str, Block], service: Block) -> Block:
+    """Return the keys of an item of `services` for the checks that all its servers have. Changes `checks`."""
     keys: Block = {}
-    word = _PAGE_CHECKS.get(kind, "TCP_CHECK" if kind == "tcp" else "")
-    options = checks.get(word, {})
-    urls = options.get("urls", ())
-    if len(urls) == 1 and "path" in urls[0] and urls[0].keys() <= {"path", "status_code"}:
-        keys.update(options.pop("urls")[0])
-    if word == "SSL_GET" and (has_key(service, "virtualhost") or has_key(service, "sni_name")):
-        options.update({option: options.get(option, False) for option in ("enable_sni", "reject_expired")})
-    keys.update({other: written for other, written in checks.items() if written or other != word})
+    type_check = "TCP_CHECK" if type_name == "tcp" else _PAGE_CHECKS.get(type_name, "")
+    type_options = checks.get(type_check, {})
+    urls = type_options.get("urls", ())
+    has_one_plain_url = len(urls) == 1 and "path" in urls[0] and urls[0].keys() <= {"path", "status_code"}
+    if has_one_plain_url:  # the item has keys of these names
+        keys.update(urls[0])
+        del type_options["urls"]
+    if type_check == "SSL_GET" and has_nested_key(service, "virtualhost", "sni_name"):
+        type_options.setdefault("enable_sni", False)  # the type would turn both on
+        type_options.setdefault("reject_expired", False)
+    for keyword, options in checks.items():
+        is_implied_by_type = keyword == type_check and not options
+        if not is_implied_by_type:
+            keys[keyword] = options
     has_timeout = any("connect_timeout" in block for block in (service, *service["real_servers"]))
-    if has_timeout and word != "TCP_CHECK" and service["protocol"] == "TCP":
-        keys.setdefault("TCP_CHECK", False)  # the type's would not wait that long
+    if has_timeout and type_check != "TCP_CHECK" and service["protocol"] == "TCP":
+        keys.setdefault("TCP_CHECK", False)  # the type's TCP_CHECK would not wait that long
     return keys
 
 
 def _keep_balancing(item: Block) -> None:
-    """Write those of keepalived's defaults that decide which server gets a client, and how."""
+    """Write keepalived's defaults into the item where the type's would change which server gets a client, or how."""
     scheduler = item.setdefault("lvs_sched", "wlc")
     method = item.get("lvs_method", "NAT")
-    item["lvs_method"] = method["method"] if isinstance(method, dict) and list(method) == ["method"] else method
-    if item["lvs_method"] == "DR":
+    is_mapping_without_options = isinstance(method, dict) and list(method) == ["method"]
+    item["lvs_method"] = method["method"] if is_mapping_without_options else method
+    if item["lvs_method"] == "DR":  # the short form's default
         del item["lvs_method"]
     if item["type"] == "dns" and item["protocol"] == "UDP":
         item.setdefault("ops", False)
@@ -224,21 +271,23 @@ def _keep_balancing(item: Block) -> None:
         item["mh_port"] = False
     if scheduler in ("sh", "dh"):  # they go on choosing a server with the weight 0, and then refuse the client
         item.setdefault("inhibit_on_failure", False)
-    if any(word.startswith("quorum") for word in item):
+    if any(keyword.startswith("quorum") for keyword in item):
         item.setdefault("fail_open", False)
 
 
 def _rewrite_server(server: Block, service: Block, *, keeps_checks: bool) -> Block | str:
-    own = {word: value for word, value in server.items() if word != "checks" or keeps_checks}
-    if own.get("weight") == service.get("weight", 1):
-        del own["weight"]
-    is_plain = own == {"address": server["address"], "port": service["port"]} and isinstance(server["address"], str)
-    return str(server["address"]) if is_plain else own
+    """Return a real server without its default weight and the shared checks; only its address if that says all."""
+    item = {keyword: value for keyword, value in server.items() if keyword != "checks" or keeps_checks}
+    if item.get("weight") == service.get("weight", 1):
+        del item["weight"]
+    is_plain = item == {"address": server["address"], "port": service["port"]} and isinstance(server["address"], str)
+    return str(server["address"]) if is_plain else item
 
 
 def _list_remaining(description: Block, items: Sequence[_Item], key: str) -> list[Block]:
-    taken = {item.number for item in items if item.key == key}
-    return [block for number, block in enumerate(_list_blocks(description, key)) if number not in taken]
+    """Return the blocks under a key of the description that none of the items replaces."""
+    rewritten = {item.number for item in items if item.key == key}
+    return [block for number, block in enumerate(_list_blocks(description, key)) if number not in rewritten]
 
 
 def _reorder(description: Block, items: Sequence[_Item]) -> Block:
@@ -253,40 +302,47 @@ def _reorder(description: Block, items: Sequence[_Item]) -> Block:
 def _assemble(description: Block, items: Sequence[_Item]) -> Block:
     """Return the description with these items in place of their blocks."""
     routers = [item for item in items if item.key == ROUTERS]
-    short = _list_vips(routers, is_alone=len(_list_blocks(description, ROUTERS)) == 1) if routers else {}
+    has_one_instance = len(_list_blocks(description, ROUTERS)) == 1
+    short_keys = _merge_routers(routers, has_one_instance=has_one_instance) if routers else {}
     vips = [address["address"].partition("/")[0] for router in routers for address in router.addresses]
-    services = [
-        {word: value for word, value in item.keywords.items() if word != "vip" or [value] != vips}
-        for item in items
-        if item.key == SERVICES
-    ]
-    rest = dict(description)
+    services = [dict(item.keywords) for item in items if item.key == SERVICES]
+    for service in services:
+        if vips == [service["vip"]]:  # the cluster's only VIP is the default
+            del service["vip"]
+    if services:
+        short_keys["services"] = services
+    long_keys = dict(description)
     for key in {item.key for item in items}:
-        rest[key] = _list_remaining(description, items, key)
-        if not rest[key]:
-            del rest[key]
-    return {**short, **({"services": services} if services else {}), **rest}
+        long_keys[key] = _list_remaining(description, items, key)
+        if not long_keys[key]:
+            del long_keys[key]
+    return {**short_keys, **long_keys}
 
 
-def _list_vips(routers: Sequence[_Item], *, is_alone: bool) -> Block:
-    """Return `vip`, and beside it the keywords that all instances have."""
-    shared = {
-        word: value
-        for word, value in routers[0].keywords.items()
-        if all(router.keywords.get(word) == value for router in routers) and (is_alone or word not in _PREFERENCES)
-    }
-    items = [
-        {**address, **{word: value for word, value in router.keywords.items() if word not in shared}}
-        for router in routers
-        for address in router.addresses
-    ]
-    written: list[Any] = [item["address"] if len(item) == 1 else item for item in items]
-    return {"vip": written[0] if len(written) == 1 else written, **shared}
+def _merge_routers(routers: Sequence[_Item], *, has_one_instance: bool) -> Block:
+    """Return the key `vip` for these instances, and beside it the keywords that all of them have."""
+    shared = {}
+    for keyword, value in routers[0].keywords.items():
+        must_stay_in_item = keyword in _PREFERENCES and not has_one_instance
+        if not must_stay_in_item and all(router.keywords.get(keyword) == value for router in routers):
+            shared[keyword] = value
+    vips: list[Any] = []
+    for router in routers:
+        unshared = {keyword: value for keyword, value in router.keywords.items() if keyword not in shared}
+        for address in router.addresses:
+            item = {**address, **unshared}
+            vips.append(item["address"] if len(item) == 1 else item)
+    return {"vip": vips[0] if len(vips) == 1 else vips, **shared}
 
 
-def _suggest_tracks(short: Block) -> Iterator[Finding]:
-    """Name the `track` for each usual script. It is another check with other timers, so the user has to choose it."""
-    for script in _list_blocks(short, "vrrp_scripts") if "track_script" in short else ():
+def _suggest_tracks(short_form: Block) -> Iterator[Finding]:
+    """Yield a note with the `track` that could replace each script that only tests a process or a unit.
+
+    A `track` is another check with other timers, so the user has to choose it.
+    """
+    if "track_script" not in short_form:
+        return
+    for script in _list_blocks(short_form, "vrrp_scripts"):
         command = script.get("script")
         text = " ".join(map(str, command.get("argv", ()))) if isinstance(command, dict) else str(command)
         for key, pattern in _TRACKED.items():

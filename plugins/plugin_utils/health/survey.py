@@ -17,7 +17,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.problems.catalogue imp
 from ansible_collections.lvs.cluster.plugins.module_utils.segment import frames
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import derive, director_scripts
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import plain
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import has_key
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import has_nested_key
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import find_type
 
 if TYPE_CHECKING:
@@ -93,7 +93,7 @@ def _list_written(description: Any, files: Iterable[Requirements]) -> dict[str, 
             if service["name"] not in places:
                 matching = [item for item in service_items if _is_item_of(item, service)]
                 places[service["name"]] = matching or service_items
-    return {name: [word for word in expectations.DEFAULTS if has_key(place, word)] for name, place in places.items()}
+    return {name: [word for word in expectations.DEFAULTS if has_nested_key(place, word)] for name, place in places.items()}
 
 
 def _names_address(value: object, address: str) -> bool:

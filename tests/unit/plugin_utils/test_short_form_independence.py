@@ -145,7 +145,9 @@ def test_no_value_is_taken_for_a_keyword():
 
 @pytest.mark.parametrize("place", ["track: {%s}", "services: [{real_servers: real_servers, %s}]"])
 def test_keepalived_is_refused_a_new_type_whose_check_it_cannot_run(place, monkeypatch):
-    row = service_types.TYPES["tcp"]._replace(port=143, check="IMAP_CHECK", ask=checks.ask_with_account)
+    row = service_types.TYPES["tcp"]._replace(
+        port=143, check_keyword="IMAP_CHECK", check_factory=checks.make_login_check
+    )
     monkeypatch.setitem(service_types.TYPES, "imap", row)
     assert check_cluster(place % "type: imap").errors == []
     assert "error[agent-only]" in "".join(check_cluster(place % "type: imap", "keepalived").errors)

@@ -29,60 +29,79 @@ MAX_SECTIONS = 12
 _WIDTH = 118
 
 
-def describe_clusters(known: Inventory, outcome: Outcome) -> dict[str, list[str]]:
-    """Return the lines for each cluster that has a valid file."""
-    screens = {}
-    for name, hosts in known.clusters().items():
-        documents = {host: _read_as_engine(known, outcome, host) for host in hosts if host in outcome.documents}
-        if documents:
-            screens[name] = describe_cluster(documents, is_short=any(map(known.is_short, documents)))
-        if screens.get(name) and any(_has_keepalived(known, host) for host in documents):
-            screens[name].append(
-                "keepalived ignores those of these keywords that only the agent has [director_engine]."
-            )
-    return screens
+def describe_clusters(inventory: Inventory, outcome: Outcome) -> dict[str, list[str]]:
+    """Return the lines to print for each cluster that has a valid file. outcome: has the directors' files."""
+    lines_by_cluster = {}
+    for cluster, hosts in inventory.clusters().items():
+        documents = {host: _read_as_engine(inventory, outcome, host) for host in hosts if host in outcome.documents}
+        if not documents:
+            continue
+        lines = describe_cluster(documents, is_short=any(map(inventory.is_short, documents)))
+        if lines and any(_has_keepalived(inventory, host) for host in documents):
+            lines.append("keepalived ignores those of these keywords that only the agent has [director_engine].")
+        lines_by_cluster[cluster] = lines
+    return lines_by_cluster
 
 
-def _has_keepalived(known: Inventory, host: str) -> bool:
-    return known.variables(host).get("director_engine") == "keepalived"
+def _has_keepalived(inventory: Inventory, host: str) -> bool:
+    return inventory.variables(host).get("director_engine") == "keepalived"
 
 
-def _read_as_engine(known: Inventory, outcome: Outcome, host: str) -> model.Document:
-    if not _has_keepalived(known, host):
+def _read_as_engine(inventory: Inventory, outcome: Outcome, host: str) -> model.Document:
+    """Return a director's file as its engine understands it. keepalived skips the keywords of the agent."""
+    if not _has_keepalived(inventory, host):
         return outcome.documents[host]
     return keepalived_only.read_as_keepalived(outcome.texts[host], f"{host}:keepalived.conf", host.split(".", 1)[0])
 
 
 def describe_cluster(documents: Mapping[str, model.Document], *, is_short: bool) -> list[str]:
-    """Return the lines for the files of one cluster, by director. Subjects that behave alike share their lines."""
+    """Return the lines to print for one cluster. documents: each director's file. is_short: it uses the short form."""
+    paragraphs = list(_group_subjects(documents, is_short=is_short).items())
+    lines = [HEADING] if paragraphs else []
+    for (kind, sentences), subjects in paragraphs[:MAX_SECTIONS]:
+        lines.append(f"{join_names(subjects)} ({kind}):")
+        lines += [line for sentence in sentences for line in _wrap(sentence)]
+    omitted = [subject for _text, subjects in paragraphs[MAX_SECTIONS:] for subject in subjects]
+    if omitted:
+        lines.append(f"Not shown: {join_names(omitted)}.")
+    return [printable(line) for line in lines]
+
+
+def _group_subjects(
+    documents: Mapping[str, model.Document], *, is_short: bool
+) -> dict[tuple[str, tuple[str, ...]], list[str]]:
+    """Return the VIPs and services that behave alike, by their kind and their sentences.
+
+    If the directors' files differ about a subject, it appears once for each variant, whose kind names the directors.
+    """
+    ranks = _rank_directors(documents)
+    variants_by_subject: dict[tuple[str, str], dict[Section, list[str]]] = {}
+    for host, document in documents.items():
+        for section in (*describe_vips(document, ranks, is_short=is_short), *describe_services(document)):
+            hosts_by_variant = variants_by_subject.setdefault((section.subject, section.kind), {})
+            hosts_by_variant.setdefault(section, []).append(host)
+    subjects: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    for hosts_by_variant in variants_by_subject.values():
+        for section, hosts in hosts_by_variant.items():
+            kind = section.kind if len(hosts_by_variant) == 1 else f"{section.kind}, as {join_names(hosts)} has it"
+            subjects.setdefault((kind, section.sentences), []).append(section.subject)
+    return subjects
+
+
+def _rank_directors(documents: Mapping[str, model.Document]) -> dict[str, Ranks]:
+    """Return the preferred director and the first backup's priority, by the name of the instance."""
     priorities: dict[str, dict[str, int]] = {}
     for host, document in documents.items():
         for instance in document.vrrp_instances:
             priorities.setdefault(instance.name, {})[host] = effective.priority(instance)
-    ranks = {name: _rank(by_host) for name, by_host in priorities.items()}
-    variants: dict[tuple[str, str], dict[Section, list[str]]] = {}
-    for host, document in documents.items():
-        for section in (*describe_vips(document, ranks, is_short=is_short), *describe_services(document)):
-            variants.setdefault((section.subject, section.kind), {}).setdefault(section, []).append(host)
-    subjects: dict[tuple[str, tuple[str, ...]], list[str]] = {}
-    for hosts_by_section in variants.values():
-        for section, hosts in hosts_by_section.items():
-            kind = section.kind if len(hosts_by_section) == 1 else f"{section.kind}, as {join_names(hosts)} has it"
-            subjects.setdefault((kind, section.sentences), []).append(section.subject)
-    lines = [HEADING] if subjects else []
-    for (kind, sentences), names in list(subjects.items())[:MAX_SECTIONS]:
-        lines.append(f"{join_names(names)} ({kind}):")
-        lines += [line for sentence in sentences for line in _wrap(sentence)]
-    if others := [name for names in list(subjects.values())[MAX_SECTIONS:] for name in names]:
-        lines.append(f"Not shown: {join_names(others)}.")
-    return [printable(line) for line in lines]
-
-
-def _rank(priorities: Mapping[str, int]) -> Ranks:
-    first, *others = sorted(priorities, key=priorities.__getitem__, reverse=True)
-    return Ranks(first, priorities[others[0] if others else first])
+    ranks = {}
+    for name, priority_by_host in priorities.items():
+        preferred, *backups = sorted(priority_by_host, key=priority_by_host.__getitem__, reverse=True)
+        ranks[name] = Ranks(preferred, priority_by_host[backups[0] if backups else preferred])
+    return ranks
 
 
 def _wrap(sentence: str) -> list[str]:
+    """Return a sentence as indented lines. A leading blank marks a detail of the sentence before, and indents more."""
     indent = "    " if sentence.startswith(" ") else "  "
     return textwrap.wrap(sentence.strip(), _WIDTH, initial_indent=indent, subsequent_indent=f"{indent}  ")

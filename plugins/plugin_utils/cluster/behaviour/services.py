@@ -1,7 +1,10 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Says when a real server loses its clients, and what becomes of their connections; pure."""
+"""Says when a real server loses its clients, and what becomes of their connections; pure.
+
+Each sentence ends with the keywords that change it, in brackets. `effective` gives a keyword's value or its default.
+"""
 
 from __future__ import annotations
 
@@ -14,31 +17,33 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import format_
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.behaviour.words import (
     Section,
     awaits_response,
+    describe_request,
     format_seconds,
     join_names,
-    name_check,
 )
 
 
 def describe_services(document: model.Document) -> Iterator[Section]:
-    """Yield a section for each virtual server. Where its servers differ, each kind of server has one."""
-    restartable = {id(service) for service in redispatch.list_restartable(document)}
+    """Yield a section for each virtual server, or several if its real servers behave differently."""
+    redispatching_ids = {id(service) for service in redispatch.list_restartable(document)}
     for service in document.virtual_servers:
-        kinds: dict[tuple[str, ...], list[str]] = {}
-        before: dict[str, object] = {}
+        names_by_sentences: dict[tuple[str, ...], list[str]] = {}
+        previous_settings: dict[str, object] = {}
         sentences: tuple[str, ...] = ()
-        for real in service.server_blocks:
-            if real.settings() != before:
-                before = real.settings()
-                sentences = (*_describe_server(service, real), *_describe_pool(service, real))
-                if id(service) in restartable:
+        for server in service.server_blocks:
+            if server.settings() != previous_settings:  # saves time: most servers are like the one before
+                previous_settings = server.settings()
+                sentences = (*_describe_server(service, server), *_describe_pool(service, server))
+                if id(service) in redispatching_ids:
                     sentences += ("While a server restarts, new clients wait and are not refused [redispatch].",)
-            kinds.setdefault(sentences, []).append(real.snmp_name or getattr(real, "name", real.address))
-        for sentences, servers in kinds.items():
-            yield Section(_name_service(service), f"service on {join_names(servers)}", sentences)
+            name = server.snmp_name or getattr(server, "name", server.address)  # only a dns_pool has a name
+            names_by_sentences.setdefault(sentences, []).append(name)
+        for sentences, names in names_by_sentences.items():
+            yield Section(_name_service(service), f"service on {join_names(names)}", sentences)
 
 
 def _name_service(service: model.VirtualServer) -> str:
+    """Return a name such as "TCP 192.0.2.80:443", or else that of the service's firewall mark or group."""
     if service.address:
         return f"{effective.protocol(service)} {format_host(service.address)}:{service.port or 0}"
     if service.ports and service.ports_address:
@@ -47,67 +52,76 @@ def _name_service(service: model.VirtualServer) -> str:
     return lvs.name(service)
 
 
-def _describe_server(service: model.VirtualServer, real: model.RealServer) -> Iterator[str]:
-    if not real.checks:
+def _describe_server(service: model.VirtualServer, server: model.RealServer) -> Iterator[str]:
+    """Yield how a server is checked, how soon a fault counts, and what becomes of its connections."""
+    if not server.checks:
         yield "Nothing is checked, so a dead server keeps getting clients [TCP_CHECK, HTTP_GET]."
         return
-    if others := [check.keyword for check in real.checks if isinstance(check, (model.BfdCheck, model.FileCheck))]:
-        yield f"A server gets no new clients as soon as {join_names(others)} fails."
-    checks = [check for check in real.checks if isinstance(check, model.Check)]
-    if checks:
-        yield _describe_checks(service, real, checks)
-        yield from _describe_failures(service, real, checks)
-    yield from _describe_connections(service, real, checks)
-
-
-def _describe_checks(service: model.VirtualServer, real: model.RealServer, checks: Sequence[model.Check]) -> str:
-    pauses = (format_seconds(effective.timing(service, real, check).delay_loop) for check in checks)
-    requests = join_names(f"{name_check(check)} every {pause}" for check, pause in zip(checks, pauses))
-    return f"Each director checks each server with {requests} [delay_loop]."
+    instant_checks = [check.keyword for check in server.checks if isinstance(check, (model.BfdCheck, model.FileCheck))]
+    if instant_checks:
+        yield f"A server gets no new clients as soon as {join_names(instant_checks)} fails."
+    periodic_checks = [check for check in server.checks if isinstance(check, model.Check)]
+    if periodic_checks:
+        requests = []
+        for check in periodic_checks:
+            interval = format_seconds(effective.timing(service, server, check).delay_loop)
+            requests.append(f"{describe_request(check)} every {interval}")
+        yield f"Each director checks each server with {join_names(requests)} [delay_loop]."
+        yield from _describe_failures(service, server, periodic_checks)
+    yield from _describe_connections(service, server, periodic_checks)
 
 
 def _describe_failures(
-    service: model.VirtualServer, real: model.RealServer, checks: Sequence[model.Check]
+    service: model.VirtualServer, server: model.RealServer, checks: Sequence[model.Check]
 ) -> Iterator[str]:
-    def find_time(chosen: Sequence[model.Check], *, is_silent: bool) -> str:
-        return format_seconds(min(_find_time(service, real, check, is_silent=is_silent) for check in chosen))
+    """Yield how soon these checks notice an application that exits or hangs and a dead host, and what they miss."""
 
-    asking = [check for check in checks if awaits_response(check)]
-    noticing_silence = [check for check in checks if awaits_response(check) or not isinstance(check, model.UdpCheck)]
-    causes, time = "exits or fails the check" if asking else "exits", find_time(checks, is_silent=False)
-    yield f"If its application {causes}, a server gets no new clients after about {time} [retry]."
+    def format_earliest(noticing: Sequence[model.Check], *, times_out: bool) -> str:
+        """Return the time in which the fastest of these checks takes the server out."""
+        times = [_find_detection_time(service, server, check, times_out=times_out) for check in noticing]
+        return format_seconds(min(times))
+
+    hang_checks = [check for check in checks if awaits_response(check)]
+    dead_host_checks = [check for check in checks if awaits_response(check) or not isinstance(check, model.UdpCheck)]
+    causes = "exits or fails the check" if hang_checks else "exits"
+    exit_time = format_earliest(checks, times_out=False)
+    yield f"If its application {causes}, a server gets no new clients after about {exit_time} [retry]."
     if service.one_primary:
         wait = format_seconds(effective.primary_timeout(service))
         yield f"A dead or silent primary keeps its clients for {wait}, unless a successor passes [primary_timeout]."
-    elif asking:
-        dead, hang = find_time(noticing_silence, is_silent=True), find_time(asking, is_silent=True)
-        yield f"That takes {dead} if its host dies, and {hang} if the application hangs [connect_timeout]."
-    elif noticing_silence:
-        yield f"That takes {find_time(noticing_silence, is_silent=True)} if its host dies [connect_timeout]."
+    elif hang_checks:
+        dead_time = format_earliest(dead_host_checks, times_out=True)
+        hang_time = format_earliest(hang_checks, times_out=True)
+        yield f"That takes {dead_time} if its host dies, and {hang_time} if the application hangs [connect_timeout]."
+    elif dead_host_checks:
+        yield f"That takes {format_earliest(dead_host_checks, times_out=True)} if its host dies [connect_timeout]."
     else:
         yield "Nothing notices a host that dies [PING_CHECK]."
-    if not asking:
+    if not hang_checks:
         yield "Nothing notices an application that gives errors or hangs."
-    elif any(isinstance(check, model.HttpGet) for check in asking) and not service.one_primary:
+    elif any(isinstance(check, model.HttpGet) for check in hang_checks) and not service.one_primary:
         yield "Errors of other pages take no server out."
 
 
-def _find_time(service: model.VirtualServer, real: model.RealServer, check: model.Check, *, is_silent: bool) -> float:
-    """Return the longest time from a fault to the last retry. is_silent: each attempt takes its whole timeout."""
-    timing = effective.timing(service, real, check)
+def _find_detection_time(
+    service: model.VirtualServer, server: model.RealServer, check: model.Check, *, times_out: bool
+) -> float:
+    """Return the most seconds from a fault to the end of the last retry. times_out: each attempt gets no response."""
+    timing = effective.timing(service, server, check)
     timeout = effective.misc_timeout(service, check) if isinstance(check, model.MiscCheck) else timing.connect_timeout
-    attempt = timeout if is_silent else 0.0
-    return timing.delay_loop + attempt + timing.retry * (timing.delay_before_retry + attempt)
+    attempt_time = timeout if times_out else 0.0
+    return timing.delay_loop + attempt_time + timing.retry * (timing.delay_before_retry + attempt_time)
 
 
 def _describe_connections(
-    service: model.VirtualServer, real: model.RealServer, checks: Sequence[model.Check]
+    service: model.VirtualServer, server: model.RealServer, checks: Sequence[model.Check]
 ) -> Iterator[str]:
+    """Yield what becomes of the open TCP connections of a server that has failed."""
     if effective.is_udp(service):
         return
     if service.reset_connections:
         yield "The open connections of a failed server are reset [reset_connections]."
-    elif not effective.inhibit_on_failure(service, real):
+    elif not effective.inhibit_on_failure(service, server):
         yield "The open connections of a failed server break [inhibit_on_failure]."
     else:
         yield "A failed server keeps its open connections; if its host is dead, they hang [reset_connections]."
@@ -119,8 +133,9 @@ def _describe_connections(
             )
 
 
-def _describe_pool(service: model.VirtualServer, real: model.RealServer) -> Iterator[str]:
-    if not real.checks:
+def _describe_pool(service: model.VirtualServer, server: model.RealServer) -> Iterator[str]:
+    """Yield when a server gets clients again, and what happens when many or all servers fail."""
+    if not server.checks:
         return
     if service.one_primary:
         yield (
@@ -128,11 +143,13 @@ def _describe_pool(service: model.VirtualServer, real: model.RealServer) -> Iter
             " it [one_primary]."
         )
     else:
-        slow = f", and its full share after {format_seconds(service.slow_start)}" if service.slow_start else ""
-        timings = [effective.timing(service, real, check) for check in real.checks if isinstance(check, model.Check)]
+        slow_start = f", and its full share after {format_seconds(service.slow_start)}" if service.slow_start else ""
+        timings = [
+            effective.timing(service, server, check) for check in server.checks if isinstance(check, model.Check)
+        ]
         rise = max((timing.rise for timing in timings), default=1)
         when = f"has passed {rise} times" if rise > 1 else "passes"
-        yield f"A server gets clients again as soon as it {when}{slow} [rise, slow_start]."
+        yield f"A server gets clients again as soon as it {when}{slow_start} [rise, slow_start]."
     if service.may_have_backups:
         yield (
             f"The backup servers take over when {service.failover_threshold or 100} % of the others fail"

@@ -14,38 +14,42 @@ _MAX_NAMES = 4
 
 
 class Section(NamedTuple):
-    """What holds for one VIP or service. No sentence names the subject, so that equal ones can be joined."""
+    """The sentences about one VIP or service. None names the subject, so that subjects can share them."""
 
     subject: str
     kind: str
+    """What the subject is, such as "floating IP"."""
     sentences: tuple[str, ...]
 
 
 def format_seconds(seconds: float) -> str:
-    """Return a duration with no more digits than it deserves."""
-    return f"{round(seconds, 2 if seconds < 1 else 1 if seconds < 10 else 0):g} s"
+    """Return a rounded duration, such as 0.25 s, 3.6 s or 12 s."""
+    if seconds < 1:
+        return f"{round(seconds, 2):g} s"
+    return f"{round(seconds, 1 if seconds < 10 else 0):g} s"
 
 
 def join_names(names: Iterable[str]) -> str:
-    """Return an enumeration of the first few names, each of them once."""
+    """Return "a, b and c" without duplicates, or "a, b, c and 5 more" for many names."""
     shown = list(dict.fromkeys(names))
     if len(shown) > _MAX_NAMES:
-        shown[_MAX_NAMES - 1 :] = [f"{len(shown) - _MAX_NAMES + 1} more"]
+        first_names = shown[: _MAX_NAMES - 1]
+        shown = [*first_names, f"{len(shown) - len(first_names)} more"]
     return f"{', '.join(shown[:-1])} and {shown[-1]}" if len(shown) > 1 else "".join(shown)
 
 
-def name_page(path: str | None) -> str:
-    """Return a request without its query, which may have a secret."""
-    return f"GET {(path or '/').partition('?')[0]}"
+def describe_page_request(path: str | None, method: str = "GET") -> str:
+    """Return an HTTP request such as "GET /health", without its query, which may have a secret."""
+    return f"{method} {(path or '/').partition('?')[0]}"
 
 
-def name_check(check: model.Check) -> str:
-    """Return what a check sends."""
+def describe_request(check: model.Check) -> str:
+    """Return what a check sends, such as "GET /health on port 8080" or "a connection"."""
     port = getattr(check, "connect_port", None)
-    place = f" on port {port}" if port else ""
+    on_port = f" on port {port}" if port else ""
     if isinstance(check, model.HttpGet):
-        return join_names(name_page(url.path).replace("GET", url.method or "GET", 1) for url in check.urls) + place
-    return f"a connection{place}" if isinstance(check, model.TcpCheck) else f"{check.keyword}{place}"
+        return join_names(describe_page_request(url.path, url.method or "GET") for url in check.urls) + on_port
+    return f"a connection{on_port}" if isinstance(check, model.TcpCheck) else f"{check.keyword}{on_port}"
 
 
 def awaits_response(check: model.Check) -> bool:

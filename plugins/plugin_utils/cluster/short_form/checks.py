@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes the health checks of a service or a tracked port from keys such as `path`; pure.
 
-Each row of service_types.py names one of the functions `ask_*`. They get the keyword of the type's check.
+`written` is the user's item of `services` or `track`, and its `type` is a row of service_types.py. Each row names one
+of the functions `make_*`. It gets the `keyword` of the type's check, such as HTTP_GET, and returns checks by keyword.
 """
 
 from __future__ import annotations
@@ -17,17 +18,18 @@ from ansible_collections.lvs.cluster.plugins.module_utils.network import SSH_POR
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     get_options,
     has_any,
-    has_key,
+    has_nested_key,
+    is_false,
     is_on,
     override,
 )
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Context
 
 PATRONI_PORT = 8008
-_BLOCKS = {check.keyword: check for check in model.CHECKS}
+_CHECK_CLASSES = {check.keyword: check for check in model.CHECKS}
 _SHALLOW_CHECKS = ("TCP_CHECK", "PING_CHECK", "BFD_CHECK", "FILE_CHECK", "UPSTREAM_CHECK")
 """These can pass without the application, so they cannot take the place of its check."""
 _FRONT_PAGE_STATUSES = ("200-399", 401)
@@ -43,8 +45,8 @@ _AGENT_ONLY_OPTIONS = {"HTTP_GET": "tls_fallback", "SSL_GET": "reject_expired", 
 _ACCOUNT_OPTIONS = {"login": "login", "password": "passwd"}
 UPSTREAM_TIMERS = {"delay_loop": 10, "warmup": 1, "connect_timeout": 5, "retry": 2, "delay_before_retry": 1}
 """Each of these queries goes upstream, where it can be slow or get lost."""
-TRACKED_UPSTREAM_TIMERS = {word: UPSTREAM_TIMERS[word] for word in ("delay_loop", "connect_timeout")}
-_DESTINATIONS = {
+TRACKED_UPSTREAM_TIMERS = {keyword: UPSTREAM_TIMERS[keyword] for keyword in ("delay_loop", "connect_timeout")}
+_LONG_OPTIONS_BY_KEY = {
     "path": ("HTTP_GET.url[0].path", "SSL_GET.url[0].path"),
     "status_code": ("HTTP_GET.url[0].status_code", "SSL_GET.url[0].status_code"),
     "query": ("DNS_CHECK.name", "UPSTREAM_CHECK.fallback_name"),
@@ -53,111 +55,120 @@ _DESTINATIONS = {
     "password": ("PGSQL_CHECK.passwd", "MYSQL_CHECK.passwd", "REDIS_CHECK.passwd"),
     "database": ("PGSQL_CHECK.database", "MYSQL_CHECK.database"),
 }
-"""The options of the long form into which each key goes."""
 
 
-def is_removed(word: str, written: Block) -> bool:
-    """Return whether the user has taken away a check of the type: with `false`, or with a whole list of `checks`."""
-    if word in written:
-        return habits.truth(written[word]) is False
+def is_removed(keyword: str, written: Block) -> bool:
+    """Return whether the user has removed a check: by setting it to false, or by listing all checks in `checks`."""
+    if keyword in written:
+        return is_false(written[keyword])
     return "checks" in written
 
 
-def list_own_checks(written: Block) -> list[str]:
-    """Return the keywords of the user's checks of the application."""
-    named = [word for word in CHECKS if word in written and word not in _SHALLOW_CHECKS]
-    return [word for word in named if not is_removed(word, written)]
+def list_user_checks(written: Block) -> list[str]:
+    """Return the keywords of the checks that the user has written and that need the application to pass."""
+    named = [keyword for keyword in CHECKS if keyword in written and keyword not in _SHALLOW_CHECKS]
+    return [keyword for keyword in named if not is_removed(keyword, written)]
 
 
-def ask_for_page(word: str, written: Block) -> Block:
-    """Return the check of a web server."""
+def make_http_check(keyword: str, written: Block) -> Block:
+    """Return an HTTP_GET or SSL_GET of `path`, or else of the front page."""
     url = {"path": written.get("path", "/")}
     if "status_code" in written:
         url["status_code"] = written["status_code"]
     elif "path" not in written:
         url["status_code"] = list(_FRONT_PAGE_STATUSES)
-    names_site = has_key(written, "virtualhost", "sni_name")  # also in the check, or in a real server
-    if word == "SSL_GET" and names_site:
-        return {word: {"enable_sni": True, "reject_expired": True, "url": [url]}}
-    return {word: {"url": [url]}}
+    names_site = has_nested_key(written, "virtualhost", "sni_name")  # also in the check, or in a real server
+    if keyword == "SSL_GET" and names_site:
+        return {keyword: {"enable_sni": True, "reject_expired": True, "url": [url]}}
+    return {keyword: {"url": [url]}}
 
 
-def ask_for_name(word: str, written: Block) -> Block:
-    """Return the check of a DNS server: the user's query, or else one to which any response will do."""
+def make_dns_check(keyword: str, written: Block) -> Block:
+    """Return a DNS_CHECK of the user's `query`, or else a UDP_CHECK that accepts any DNS response."""
     if "query" in written:
-        return {word: {"type": "A", "name": written["query"]}}
-    has_own_check = word in written
-    return {} if has_own_check else {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
+        return {keyword: {"type": "A", "name": written["query"]}}
+    has_user_check = keyword in written
+    return {} if has_user_check else {"UDP_CHECK": dict(_ANY_DNS_RESPONSE)}
 
 
-def ask_udp_port(word: str, written: Block) -> Block:
-    """Return the checks of any UDP server. A closed port refuses the datagram, but a dead host only misses a ping."""
-    expects_reply = has_option(written, word, "require_reply")
-    return {} if expects_reply else {word: {}, "PING_CHECK": {"optional": True}}
+def make_udp_checks(keyword: str, written: Block) -> Block:
+    """Return a UDP_CHECK, which finds a closed port, and a PING_CHECK, which finds a dead host.
+
+    If the user's UDP_CHECK requires a reply, it finds both, and nothing is added.
+    """
+    expects_reply = has_option(written, keyword, "require_reply")
+    return {} if expects_reply else {keyword: {}, "PING_CHECK": {"optional": True}}
 
 
-def ask_with_account(word: str, written: Block) -> Block:
-    """Return a check that needs nothing but an account, if the server has any."""
-    return {word: {option: written[key] for key, option in _ACCOUNT_OPTIONS.items() if key in written}}
+def make_login_check(keyword: str, written: Block) -> Block:
+    """Return a check whose only options are the user's `login` and `password`, if any."""
+    return {keyword: {option: written[key] for key, option in _ACCOUNT_OPTIONS.items() if key in written}}
 
 
-def make_upstream_check(application_check: Block, written: Block, timers: Block) -> Block:
-    """Return the check that finds a resolver without an upstream, unless the user has replaced the type's query."""
-    is_replaced = not application_check or "checks" in written
+def make_upstream_check(dns_checks: Block, written: Block, timers: Block) -> Block:
+    """Return an UPSTREAM_CHECK, which finds a resolver that has lost its upstream servers.
+
+    dns_checks: the result of make_dns_check. If the user has replaced those checks, nothing is added.
+    """
+    is_replaced = not dns_checks or "checks" in written
     if is_replaced:
         return {}
     options = {"fallback_name": written["query"], **timers} if "query" in written else dict(timers)
-    for word in timers.keys() & written.keys():  # the service's timers can only make it gentler
-        if isinstance(written[word], (int, float)):
-            options[word] = max(timers[word], written[word])
+    for timer, default in timers.items():  # the service's timers can only make the check gentler
+        if isinstance(written.get(timer), (int, float)):
+            options[timer] = max(default, written[timer])
     return {"UPSTREAM_CHECK": options}
 
 
-def spare_upstream(conditions: Block, written: Block) -> Block:
-    """Return the conditions of a `track` with its `query` once a second, because a resolver may pass each one on.
+def slow_down_query(checks: Block, written: Block) -> Block:
+    """Return the checks of a `track` with its DNS query only once a second, since a resolver may forward each query.
 
-    A query for localhost, which needs no response, still finds a closed port at the usual interval.
+    An added UDP_CHECK, which awaits no response, still finds a closed port at the usual interval.
     """
     if "query" not in written or has_any(written, "interval", "UDP_CHECK"):
-        return conditions
-    query = {**conditions["DNS_CHECK"], "delay_loop": 1}
-    return {**conditions, "DNS_CHECK": query, "UDP_CHECK": {"payload": _ANY_DNS_RESPONSE["payload"]}}
+        return checks
+    query = {**checks["DNS_CHECK"], "delay_loop": 1}
+    return {**checks, "DNS_CHECK": query, "UDP_CHECK": {"payload": _ANY_DNS_RESPONSE["payload"]}}
 
 
 def drop_agent_options(checks: Block) -> None:
-    """Remove from the checks of a type what keepalived does not know."""
-    for word, option in _AGENT_ONLY_OPTIONS.items():
-        checks.get(word, {}).pop(option, None)
+    """Remove the options that keepalived does not know from these checks, in place."""
+    for keyword, option in _AGENT_ONLY_OPTIONS.items():
+        checks.get(keyword, {}).pop(option, None)
 
 
 def choose_tcp_options(port: object) -> Block:
-    """Return the options that the agent's TCP_CHECK of this port needs. An SSH server must not see the connection."""
+    """Return the options of the agent's TCP_CHECK for this port: half_open for SSH, so that sshd sees no connection."""
     is_ssh = str(port) in map(str, SSH_PORTS)
     return {"half_open": True} if is_ssh else {}
 
 
-def has_option(written: Block, word: str, option: str) -> bool:
+def has_option(written: Block, keyword: str, option: str) -> bool:
     """Return whether the user has given a check this option."""
-    return get_options(written, word).get(option, False) is not False
+    return get_options(written, keyword).get(option, False) is not False
 
 
-def ask_database(query: str, word: str, written: Block) -> Block:
-    """Return the checks that find the primary. query: gives a row only on a server that accepts writes."""
+def make_primary_checks(query: str, keyword: str, written: Block) -> Block:
+    """Return the checks that find a database's primary: a request to Patroni, an SQL query, or both.
+
+    Each comes with the keyword that tells a standby from a failed server.
+    query: gives a row only on a server that accepts writes.
+    """
     keywords: Block = {}
     if is_on(written.get("patroni")):
-        page_check = choose_patroni_check(written)
-        page = {"connect_port": _get_patroni_port(written), "url": [{"path": "/primary"}]}
-        if page_check == "HTTP_GET":
-            page["tls_fallback"] = True
-        keywords.update({page_check: page, "standby_status": 503})
-    has_account = "login" in written or has_option(written, word, "login")
+        patroni_keyword = choose_patroni_check(written)
+        patroni_check = {"connect_port": _get_patroni_port(written), "url": [{"path": "/primary"}]}
+        if patroni_keyword == "HTTP_GET":
+            patroni_check["tls_fallback"] = True
+        keywords.update({patroni_keyword: patroni_check, "standby_status": 503})
+    has_account = "login" in written or has_option(written, keyword, "login")
     if has_account:
-        check = {"login": written.get("login"), "request": query}
+        sql_check = {"login": written.get("login"), "request": query}
         if "password" in written:
-            check["passwd"] = written["password"]
-        if "database" in written or word == "PGSQL_CHECK":
-            check["database"] = written.get("database", "postgres")
-        keywords.update({word: check, "no_row_is_standby": True})
+            sql_check["passwd"] = written["password"]
+        if "database" in written or keyword == "PGSQL_CHECK":
+            sql_check["database"] = written.get("database", "postgres")
+        keywords.update({keyword: sql_check, "no_row_is_standby": True})
     return keywords
 
 
@@ -167,46 +178,52 @@ def _get_patroni_port(written: Block) -> object:
 
 
 def choose_patroni_check(written: Block) -> str:
-    """Return the keyword of the check that asks Patroni: the user's SSL_GET, unless that asks something else."""
-    own_checks = list_own_checks(written)
-    options, port = get_options(written, "SSL_GET"), _get_patroni_port(written)
-    has_only_tls = "SSL_GET" in own_checks and "HTTP_GET" not in own_checks
-    asks_elsewhere = "connect_ip" in options or str(options.get("connect_port", port)) != str(port)
+    """Return the keyword of the check that asks Patroni: HTTP_GET, or SSL_GET if the user has written only that.
+
+    An SSL_GET of another address or port does not count, because it is meant for another program.
+    """
+    user_checks = list_user_checks(written)
+    has_only_tls = "SSL_GET" in user_checks and "HTTP_GET" not in user_checks
+    tls_options, port = get_options(written, "SSL_GET"), _get_patroni_port(written)
+    asks_elsewhere = "connect_ip" in tls_options or str(tls_options.get("connect_port", port)) != str(port)
     return "SSL_GET" if has_only_tls and not asks_elsewhere else "HTTP_GET"
 
 
-def merge_keywords(defaults: Block, written: Block, block: type) -> Block:
-    """Return the defaults with the user's keywords. A check keeps the options that the user has not written."""
-    merged = override(defaults, written, block)
-    for word in CHECKS:
-        if word not in defaults:
+def merge_keywords(defaults: Block, written: Block, block_class: type) -> Block:
+    """Return the defaults updated with the user's keywords. Checks are merged option by option.
+
+    An HTTP_GET or SSL_GET that the user has added requests / by default.
+    """
+    merged = override(defaults, written, block_class)
+    for keyword in CHECKS:
+        if keyword not in defaults:
             continue
-        options = written.get(word)
-        if is_removed(word, written):
-            del merged[word]
+        options = written.get(keyword)
+        if is_removed(keyword, written):
+            del merged[keyword]
         elif isinstance(options, dict):
-            merged[word] = override(defaults[word], options, _BLOCKS[word])
+            merged[keyword] = override(defaults[keyword], options, _CHECK_CLASSES[keyword])
         elif options is None or habits.truth(options):  # the check is only named, or switched on
-            merged[word] = defaults[word]
-    for word in ("HTTP_GET", "SSL_GET"):
-        is_added_by_user = word not in defaults and isinstance(written.get(word), dict)
+            merged[keyword] = defaults[keyword]
+    for keyword in ("HTTP_GET", "SSL_GET"):
+        is_added_by_user = keyword not in defaults and isinstance(written.get(keyword), dict)
         if is_added_by_user:
-            merged[word] = override({"url": [{"path": "/"}]}, written[word], _BLOCKS[word])
+            merged[keyword] = override({"url": [{"path": "/"}]}, written[keyword], _CHECK_CLASSES[keyword])
     return merged
 
 
 def set_port(keywords: Block, port: object) -> Block:
-    """Return the keywords with this port in each check that needs one."""
+    """Return the keywords with this port as the default connect_port of each check that connects to a port."""
     completed = dict(keywords)
-    for word, block in _BLOCKS.items():
-        needs_port = issubclass(block, model.NetworkCheck) and word != "PING_CHECK"
-        if needs_port and isinstance(keywords.get(word), dict):
-            completed[word] = override({"connect_port": port}, keywords[word], block)
+    for keyword, check_class in _CHECK_CLASSES.items():
+        needs_port = issubclass(check_class, model.NetworkCheck) and keyword != "PING_CHECK"
+        if needs_port and isinstance(keywords.get(keyword), dict):
+            completed[keyword] = override({"connect_port": port}, keywords[keyword], check_class)
     return completed
 
 
-def note_places(reading: Reading, written: Block, path: str, long_path: str) -> None:
-    """Let the findings about a check's options point to the keys that they come from."""
-    for key in written.keys() & _DESTINATIONS.keys():
-        for option in _DESTINATIONS[key]:
-            reading.places[f"{long_path}.{option}"] = f"{path}.{key}"
+def note_short_paths(context: Context, written: Block, short_path: str, long_path: str) -> None:
+    """Record which key each option of a check comes from, so that a finding about the option names the user's key."""
+    for key in written.keys() & _LONG_OPTIONS_BY_KEY.keys():
+        for option in _LONG_OPTIONS_BY_KEY[key]:
+            context.short_paths[f"{long_path}.{option}"] = f"{short_path}.{key}"

@@ -30,13 +30,13 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     vips,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
-    Reading,
-    get_settings,
+    Context,
+    get_global_defs,
     has_any,
-    has_key,
+    has_nested_key,
     is_on,
     list_keywords,
-    replace_settings,
+    set_global_defs,
 )
 
 if TYPE_CHECKING:
@@ -44,16 +44,11 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import Service
 
 _LONG_FORM_KEYS = ("peer_link", "announce", *list_keywords(model.Document))
+_VRRP_BLOCKS = (model.VrrpInstance, model.VrrpScript)
+_LVS_BLOCKS = (model.VirtualServer, model.RealServer, model.MiscCheck)
 _KEYS_WITH_COMMAND = frozenset(
     key
-    for block in (
-        model.GlobalDefs,
-        model.VrrpInstance,
-        model.VrrpScript,
-        model.VirtualServer,
-        model.RealServer,
-        model.MiscCheck,
-    )
+    for block in (model.GlobalDefs, *_VRRP_BLOCKS, *_LVS_BLOCKS)
     for key, (keyword, _check, _is_legacy) in find_keys(block).by_name.items()
     if isinstance(keyword.kind, ScriptLine)
 )
@@ -72,41 +67,46 @@ class Expansion(NamedTuple):
 
 
 def expand(description: Block, path: str, *, has_keepalived: bool, lacks_nft: bool = False) -> Expansion:
-    """Return the long form. path: the variable's name. has_keepalived, lacks_nft: that is true of some director."""
+    """Return the long form of a cluster configuration, with the findings about its short form.
+
+    path: the name of its variable. has_keepalived, lacks_nft: whether this is true of at least one director.
+    """
     if not keys.is_short(description):
         return Expansion(description, [], {}, [])
-    reading = Reading(path, has_keepalived=has_keepalived)
-    config, common = _split_keywords(reading, description)
-    for_clients = vips.read_vips(reading, description, "vip", common)
-    gateways = vips.read_vips(reading, description, "gateway", common)
+    context = Context(path, has_keepalived=has_keepalived)
+    config, instance_keywords = _split_keywords(context, description)
+    client_vips = vips.read_vips(context, description, "vip", instance_keywords)
+    gateways = vips.read_vips(context, description, "gateway", instance_keywords)
     needs_vip = has_any(description, "vip", "gateway", "track")
-    if needs_vip and not for_clients and not reading.errors:
-        reading.refuse("missing-keyword", f"{path}.vip", "the cluster has no VIP", "write `vip: ADDRESS`")
-    wanted = services.read_services(reading, description.get("services"), [str(vip.address) for vip in for_clients])
+    if needs_vip and not client_vips and not context.errors:
+        context.refuse("missing-keyword", f"{path}.vip", "the cluster has no VIP", "write `vip: ADDRESS`")
+    client_addresses = [str(vip.address) for vip in client_vips]
+    all_services = services.read_services(context, description.get("services"), client_addresses)
 
-    if for_clients or list_blocks(config, "vrrp_instance"):
+    if client_vips or list_blocks(config, "vrrp_instance"):
         config = {"peer_link": True, **config}
     if "conntrack_sync" in description:
-        _add_conntrack_sync(reading, config, description["conntrack_sync"])
-    if for_clients:
-        all_vips = _mark_balanced([*for_clients, *gateways], wanted, config, lacks_nft=lacks_nft)
-        routers.add_routers(reading, config, description, vips.make_alike(all_vips) if gateways else all_vips)
-    for service in wanted:
-        services.add_service(reading, config, service, "NAT" if gateways else "DR")
-    connections.add_settings(config, [service.kind for service in wanted])
+        set_global_defs(config, {"conntrack_sync": description["conntrack_sync"], **get_global_defs(config)})
+        context.short_paths[f"{path}.global_defs.conntrack_sync"] = f"{path}.conntrack_sync"
+    if client_vips:
+        all_vips = _mark_balanced([*client_vips, *gateways], all_services, config, lacks_nft=lacks_nft)
+        routers.add_routers(context, config, description, vips.unify_for_gateway(all_vips) if gateways else all_vips)
+    for service in all_services:
+        services.add_service(context, config, service, default_method="NAT" if gateways else "DR")
+    connections.add_global_defaults(config, [service.type for service in all_services])
     _secure_scripts(config, description)
 
-    derived_vrids = [str(vip.address) for vip in (*for_clients, *gateways) if "virtual_router_id" not in vip.keywords]
-    errors, warnings = list(dict.fromkeys(reading.errors)), list(dict.fromkeys(reading.warnings))
-    return Expansion(config, errors, reading.places, derived_vrids, warnings)
+    derived_vrids = [str(vip.address) for vip in (*client_vips, *gateways) if "virtual_router_id" not in vip.keywords]
+    errors, warnings = list(dict.fromkeys(context.errors)), list(dict.fromkeys(context.warnings))
+    return Expansion(config, errors, context.short_paths, derived_vrids, warnings)
 
 
 def _mark_balanced(
-    all_vips: Sequence[vips.Vip], wanted: Sequence[Service], config: Block, *, lacks_nft: bool
+    all_vips: Sequence[vips.Vip], all_services: Sequence[Service], config: Block, *, lacks_nft: bool
 ) -> list[vips.Vip]:
-    """Return the VIPs, each with the facts about what is balanced on it."""
+    """Return the VIPs with is_balanced and has_snat set from the virtual servers that use them, and with lacks_nft."""
     addresses = [vip.address for vip in all_vips]
-    blocks = services.list_virtual_servers(wanted, config)
+    blocks = services.list_virtual_servers(all_services, config)
     balanced = services.find_used_vips(blocks, config, addresses)
     with_snat = services.find_used_vips([block for block in blocks if is_on(block.get("snat"))], config, addresses)
     return [
@@ -116,29 +116,23 @@ def _mark_balanced(
 
 
 def _secure_scripts(config: Block, description: Block) -> None:
-    """Let root run none of the user's scripts that another user can change.
+    """Turn on enable_script_security if the user has scripts, so that root runs none that another user can change.
 
-    With enable_script_security, a script needs a user, so root is named. Whoever writes that keyword also decides that.
+    That keyword needs a script_user, which becomes root. A user who has written the keyword gets neither default.
     """
-    settings = get_settings(config)
-    has_scripts = has_key(description, "MISC_CHECK", *_KEYS_WITH_COMMAND)
-    if has_scripts and "enable_script_security" not in settings:
-        replace_settings(config, {"enable_script_security": True, "script_user": "root", **settings})
+    global_defs = get_global_defs(config)
+    has_scripts = has_nested_key(description, "MISC_CHECK", *_KEYS_WITH_COMMAND)
+    if has_scripts and "enable_script_security" not in global_defs:
+        set_global_defs(config, {"enable_script_security": True, "script_user": "root", **global_defs})
 
 
-def _add_conntrack_sync(reading: Reading, config: Block, value: object) -> None:
-    """Pass the key on to global_defs, whose rules judge it."""
-    replace_settings(config, {"conntrack_sync": value, **get_settings(config)})
-    reading.places[f"{reading.root}.global_defs.conntrack_sync"] = f"{reading.root}.conntrack_sync"
-
-
-def _split_keywords(reading: Reading, description: Block) -> tuple[Block, Block]:
-    """Return the keys of the long form, and the keywords for the instances of `vip`."""
-    hints.check_keys(reading, description, reading.root, keys.OF_CLUSTER, [*_LONG_FORM_KEYS, *vips.INSTANCE_KEYS])
-    config, common = {}, {}
+def _split_keywords(context: Context, description: Block) -> tuple[Block, Block]:
+    """Check the top-level keys. Return those of the long form, and apart from them those for the instances of `vip`."""
+    hints.check_keys(context, description, context.root, keys.OF_CLUSTER, [*_LONG_FORM_KEYS, *vips.INSTANCE_KEYS])
+    config, instance_keywords = {}, {}
     for key, value in description.items():
         if key in vips.INSTANCE_KEYS and "vip" in description:
-            common[key] = value
+            instance_keywords[key] = value
         elif key not in keys.OF_CLUSTER:
             config[key] = value
-    return config, common
+    return config, instance_keywords

@@ -28,30 +28,33 @@ class _Dumper(yaml.SafeDumper):
         return True
 
     def represent_data(self, data: Any) -> Any:
+        """Return the YAML node of a value. Ansible's subclasses of str, int and float become plain values first."""
         if isinstance(data, _Template):
             return self.represent_scalar("tag:yaml.org,2002:str", str(data), style='"')
         if isinstance(data, str):
-            text = "".join(data)  # Ansible has subclasses
+            text = "".join(data)
             return self.represent_scalar("!unsafe", text) if _is_template(text) else self.represent_str(text)
         if isinstance(data, (int, float)) and not isinstance(data, bool):
-            return super().represent_data(data + 0)  # a plain number, for the same reason
+            return super().represent_data(data + 0)
         return super().represent_data(data)
 
 
 def restore_templates(written: object, evaluated: object, *, is_secret: bool = False) -> object:
-    """Return the short form with the template of each secret in place of its value, so that the expansion carries it.
+    """Return the evaluated short form, but with the Jinja template of each secret in place of the secret's value.
 
-    written, evaluated: the short form with its templates, and with their values.
+    The expansion then copies the template into the long form.
+    written, evaluated: the same value before and after Ansible has evaluated its templates.
+    is_secret: the value stands under a key such as `password`.
     """
     if isinstance(written, dict) and isinstance(evaluated, dict):
         return {
-            key: restore_templates(written.get(key), part, is_secret=is_secret or _has_secret(key))
+            key: restore_templates(written.get(key), part, is_secret=is_secret or _is_secret_key(key))
             for key, part in evaluated.items()
         }
     if isinstance(written, list) and isinstance(evaluated, list) and len(written) == len(evaluated):
         return [restore_templates(*pair, is_secret=is_secret) for pair in zip(written, evaluated)]
     if is_secret and isinstance(written, str) and _is_template(written):
-        reveals_secret = str(evaluated) in written
+        reveals_secret = str(evaluated) in written  # then format_variables hides the value
         return evaluated if reveals_secret else _Template("".join(written))
     return evaluated
 
@@ -65,13 +68,13 @@ def format_variables(variables: Mapping[str, object]) -> str:
 def _hide_secrets(value: object, *, is_secret: bool) -> object:
     """Return the value with _HIDDEN in place of each secret that has no template."""
     if isinstance(value, dict):
-        return {key: _hide_secrets(part, is_secret=is_secret or _has_secret(key)) for key, part in value.items()}
+        return {key: _hide_secrets(part, is_secret=is_secret or _is_secret_key(key)) for key, part in value.items()}
     if isinstance(value, list):
         return [_hide_secrets(item, is_secret=is_secret) for item in value]
     return _Template(_HIDDEN) if is_secret and not isinstance(value, _Template) else value
 
 
-def _has_secret(key: str) -> bool:
+def _is_secret_key(key: str) -> bool:
     """Return whether the value of this key is a secret, in the singular or the plural."""
     return not masking.keys().isdisjoint((key, f"{key}s", key.removesuffix("s")))
 

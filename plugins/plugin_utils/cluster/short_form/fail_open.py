@@ -1,11 +1,11 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells a check of health from a check of a role; pure.
+"""Guesses whether a tracked check tests health, or a role such as "is the primary"; pure.
 
 A check of health watches an application that is the same on every host. So a host may keep the VIP while the check
-fails on all, and may finish its connections after a move. With a role, either would send writes to the wrong host.
-Any unit, script, port or page can stand for a role, so a check is one of health only if each part is known not to.
+fails on all ("fail open"), and may finish its connections after a move. With a role, either would send writes to the
+wrong host. Any unit, script, port or page can stand for a role, so a check tests health only if each part is known to.
 A known program vouches for its page, unless that names a role. `name`, `query` and a unit's instance decide nothing.
 """
 
@@ -25,13 +25,13 @@ if TYPE_CHECKING:
 KUBERNETES_PORTS = ("6443", "16443")
 _WEB_PORTS = ("80", "443", "1936", "3000", "3128", "8000", "8080", "8081", "8404", "8443")
 _MAIL_AND_DNS_PORTS = ("25", "465", "587", "53", "853")
-_PLAIN_PORTS = frozenset((*_WEB_PORTS, *_MAIL_AND_DNS_PORTS, *KUBERNETES_PORTS))
+_HEALTH_PORTS = frozenset((*_WEB_PORTS, *_MAIL_AND_DNS_PORTS, *KUBERNETES_PORTS))
 """Not among them are those of databases, and of the agents that report their roles, such as 8008, 8200 and 9200."""
-_PLAIN_PAGE = re.compile(
+_HEALTH_PAGE = re.compile(
     r"/?((api(/v\d+)?|actuator|-)/)?(health([-_]?check)?|healthy|healthz|readyz|livez|alive|ping|up|index)?(\.\w+)?/?"
 )
 """The pages that stand for health even if nothing says which program serves them."""
-_PLAIN_UNIT = re.compile(
+_KNOWN_UNIT = re.compile(
     r"(haproxy|nginx|openresty|apache2|httpd|lighttpd|caddy|traefik|envoy|varnish|squid|stunnel4?|php[\d.]*-fpm"
     r"|named|bind9|unbound|dnsmasq|dnsdist|pdns|pdns-recursor|knot|kresd|nsd|coredns|pihole-FTL|AdGuardHome"
     r"|postfix|exim4?|kube-apiserver|kubelet|k3s|rke2-server)(@.*)?\.(service|socket)"
@@ -48,7 +48,7 @@ _PART_OF_ROLE = re.compile(
 """Inside a longer word, these may or may not mean a role. Vault's sys/health passes only on its active host."""
 _TUNING_KEYS = ("interval", "timeout", "rise", "fall", "init_fail", "yield_after", "weight")
 _CLIENT_KEYS = ("client_port", "virtualhost", "probe")
-_PLAIN_KEYS = frozenset(
+_KNOWN_KEYS = frozenset(
     ("type", "unit", "port", "path", "status_code", "query", "UPSTREAM_CHECK", "name", *_CLIENT_KEYS, *_TUNING_KEYS)
 )
 
@@ -56,56 +56,59 @@ _PLAIN_KEYS = frozenset(
 class Guess(NamedTuple):
     """Whether a check is one of health or of a role, if its user has not said it."""
 
-    is_of_health: bool
-    doubt: str = ""
+    is_health_check: bool
+    doubtful_key: str = ""
     """The key, `unit`, `port` or `path`, of which only the user knows whether it stands for a role."""
 
 
-_OF_HEALTH, _OF_ROLE = Guess(is_of_health=True), Guess(is_of_health=False)
+_HEALTH_CHECK, _ROLE_CHECK = Guess(is_health_check=True), Guess(is_health_check=False)
 
 
 def guess_purpose(track: Block, programs: Sequence[object] = ()) -> Guess:
-    """Return whether a check is one of health. programs: the units and processes that are tracked with it."""
+    """Return whether the keys of a `track` describe a check of health, and which key leaves that in doubt.
+
+    programs: the units and processes that are tracked with it, and so may serve its page.
+    """
     if "process" in track:  # a program mostly has its unit's name
-        return Guess(all(guess_purpose({"unit": name}).is_of_health for name in habits.as_list(track["process"])))
-    kind = find_type(track)
+        return Guess(is_health_check=all(map(_is_known_program, habits.as_list(track["process"]))))
+    service_type = find_type(track)
     page = str(track.get("path", ""))
-    asks_for_primary = kind is not None and kind.has_primary
-    has_unknown_condition = not _PLAIN_KEYS.issuperset(track)
+    asks_for_primary = service_type is not None and service_type.has_primary
+    has_unknown_condition = not _KNOWN_KEYS.issuperset(track)
     if asks_for_primary or has_unknown_condition or _names_role(page):
-        return _OF_ROLE
+        return _ROLE_CHECK
     if "unit" in track and not _is_known_program(track["unit"]):
-        return _OF_ROLE if _runs_on_one_host(str(track["unit"])) else Guess(is_of_health=False, doubt="unit")
-    if kind is None or kind.is_resolver:
-        return _OF_HEALTH
+        return Guess(is_health_check=False, doubtful_key="" if _is_clearly_role(str(track["unit"])) else "unit")
+    if service_type is None or service_type.is_resolver:
+        return _HEALTH_CHECK
     if not _is_health_page(page, programs):
-        return Guess(is_of_health=False, doubt="path")
-    is_plain_port = str(track.get("port", kind.port)) in _PLAIN_PORTS
-    return _OF_HEALTH if is_plain_port else Guess(is_of_health=False, doubt="port")
+        return Guess(is_health_check=False, doubtful_key="path")
+    is_health_port = str(track.get("port", service_type.port)) in _HEALTH_PORTS
+    return _HEALTH_CHECK if is_health_port else Guess(is_health_check=False, doubtful_key="port")
 
 
 def _is_health_page(page: str, programs: Sequence[object]) -> bool:
     """Return whether a page is known to stand for health: by its name, or by the programs that may serve it."""
     is_of_known_program = bool(programs) and all(map(_is_known_program, programs))
-    has_plain_name = bool(_PLAIN_PAGE.fullmatch(page))
-    return (is_of_known_program or has_plain_name) and not _may_name_role(page)
+    has_health_name = bool(_HEALTH_PAGE.fullmatch(page))
+    return (is_of_known_program or has_health_name) and not _may_name_role(page)
 
 
 def names_database(track: Block) -> bool:
-    """Return whether the unit, the process or the port is that of a database. A proxy may have that port too."""
+    """Return whether the tracked unit, process or port is a database's. The port of a known proxy's unit is not."""
     if "unit" in track and _is_known_program(track["unit"]):
         return False
-    has_database_port = str(track.get("port")) in [str(kind.port) for kind in TYPES.values() if kind.has_primary]
+    database_ports = [str(service_type.port) for service_type in TYPES.values() if service_type.has_primary]
     programs = habits.as_list(track.get("unit", track.get("process")))
-    return has_database_port or any(_DATABASES.search(str(program)) for program in programs)
+    return str(track.get("port")) in database_ports or any(_DATABASES.search(str(program)) for program in programs)
 
 
 def _is_known_program(name: object) -> bool:
     """Return whether this unit or process is known to do the same on every host, as a proxy does."""
-    return bool(_PLAIN_UNIT.fullmatch(track_check.unit_name(str(name))))
+    return bool(_KNOWN_UNIT.fullmatch(track_check.unit_name(str(name))))
 
 
-def _runs_on_one_host(unit: str) -> bool:
+def _is_clearly_role(unit: str) -> bool:
     """Return whether an unknown unit is so clearly a role that the user needs no warning.
 
     A mount or a target usually stands for the one host that has the shared disk.

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Refuses a wrong key of the short form, and says what it was probably meant to be; pure.
 
-The reader of the long form knows only the blocks that have a keyword. It would send `service` in `track` to GRPC_CHECK.
+A remedy is the advice in a finding. Where a function returns '' for it, the key is left to the later validation of the
+long form. That knows only which blocks have a keyword, so it would send `service` in `track` to GRPC_CHECK.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.ser
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
-    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Reading
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import Context
 
 _CHECK_SYNONYMS = {
     "path": ("url", "uri", "page", "health_check", "check_path"),
@@ -60,33 +61,33 @@ FOR_ADDRESS_OPTIONS = (
     " with the address in its virtual_ipaddress"
 )
 _ADDRESS_OPTIONS = frozenset(("label", "brd", "broadcast", "scope", "peer", "noprefixroute", "no_track"))
-_CHECKS = {check.keyword: check for check in model.CHECKS}
+_CHECK_CLASSES = {check.keyword: check for check in model.CHECKS}
 
 
 def check_keys(
-    reading: Reading, written: Block, path: str, short_keys: Collection[str], long_keys: Collection[str]
+    context: Context, written: Block, path: str, short_keys: Collection[str], long_keys: Collection[str]
 ) -> None:
-    """Refuse unknown keys, and keys of the short form without a value.
+    """Refuse unknown keys in the user's mapping, and keys of the short form without a value.
 
-    short_keys, long_keys: what this place takes of each form. short_keys is one of the tables of keys.py.
+    short_keys, long_keys: the valid keys of each form in this mapping. short_keys is one of the tables of keys.py.
     """
     for key, value in written.items():
         if key in short_keys:
             if value is None or habits.is_blank(value):
-                reading.refuse("empty-value", f"{path}.{key}", "it has no value", "write one, or remove the key")
+                context.refuse("empty-value", f"{path}.{key}", "it has no value", "write one, or remove the key")
             continue
-        if key in long_keys or key in GONE:
+        if key in long_keys or key in GONE:  # the long form explains a keyword that keepalived has dropped
             continue
-        is_of_other_block = key in homes()
+        belongs_to_other_block = key in homes()
         if remedy := _advise_on_key(key, written, short_keys):
-            code = "misplaced-keyword" if is_of_other_block else "unknown-keyword"
-            reading.refuse(code, f"{path}.{key}", f"there is no '{key}' here", remedy)
-        elif not is_of_other_block:  # or the reader of the long form names that block
+            code = "misplaced-keyword" if belongs_to_other_block else "unknown-keyword"
+            context.refuse(code, f"{path}.{key}", f"there is no '{key}' here", remedy)
+        elif not belongs_to_other_block:  # otherwise the long form's validation names that block
             may_be_secret = value is None and "password" in written  # in {password: a,b}, YAML takes b for a key
-            shown = "..." if may_be_secret else mask_key(key)
-            meant = nearest(key, (*short_keys, *long_keys))
-            remedy = f"did you mean '{meant}'?" if meant else _offer_keys(short_keys)
-            reading.refuse("unknown-keyword", f"{path}.{shown}", f"there is no '{shown}' here", remedy)
+            shown_key = "..." if may_be_secret else mask_key(key)
+            similar_key = nearest(key, (*short_keys, *long_keys))
+            remedy = f"did you mean '{similar_key}'?" if similar_key else _list_valid_keys(short_keys)
+            context.refuse("unknown-keyword", f"{path}.{shown_key}", f"there is no '{shown_key}' here", remedy)
 
 
 def has_address_option(words: Collection[str]) -> bool:
@@ -95,7 +96,7 @@ def has_address_option(words: Collection[str]) -> bool:
 
 
 def _advise_on_key(key: str, written: Block, short_keys: Collection[str]) -> str:
-    """Return the remedy for a key that the place with these keys does not take, or '' if the long form's is right."""
+    """Return the remedy for an invalid key, or ''. short_keys tells where it stands: cluster, VIP, service or track."""
     if short_keys is keys.OF_CLUSTER:
         return _suggest_synonym(key, _CLUSTER_SYNONYMS) or _advise_beside_vip(key)
     if short_keys is keys.OF_VIP:
@@ -105,25 +106,26 @@ def _advise_on_key(key: str, written: Block, short_keys: Collection[str]) -> str
         return remedy
     if _takes_key(model.VrrpInstance, key):
         return "it belongs beside `vip`"
-    is_only_of_other_checks = key in homes() and all(home in (*_CHECKS, "host") for home in homes()[key])
-    return _offer_keys(short_keys) if is_only_of_other_checks else ""
+    blocks_by_keyword = homes()
+    only_checks_take_it = key in blocks_by_keyword and {*_CHECK_CLASSES, "host"}.issuperset(blocks_by_keyword[key])
+    return _list_valid_keys(short_keys) if only_checks_take_it else ""
 
 
-def _offer_keys(short_keys: Collection[str]) -> str:
+def _list_valid_keys(short_keys: Collection[str]) -> str:
     return f"write {', '.join(short_keys)}, or a long-form keyword"
 
 
 def _suggest_synonym(key: str, synonyms: dict[str, tuple[str, ...]]) -> str:
     """Return a remedy that names our key for another tool's word, or ''."""
-    return next((f"did you mean '{meant}'?" for meant, words in synonyms.items() if key in words), "")
+    return next((f"did you mean '{our_key}'?" for our_key, words in synonyms.items() if key in words), "")
 
 
-def _takes_key(block: type, key: str) -> bool:
-    return key in find_keys(block).by_name
+def _takes_key(block_class: type, key: str) -> bool:
+    return key in find_keys(block_class).by_name
 
 
 def _advise_beside_vip(key: str) -> str:
-    """Return where a key belongs that stands beside `vip`, or '' if the long form's remedy is right."""
+    """Return a remedy for a top-level key that belongs in `track` or `services`, or '' for any other key."""
     if _takes_key(model.VrrpInstance, key) or _takes_key(model.GlobalDefs, key):
         return ""
     if key in ("unit", "script"):
@@ -135,13 +137,15 @@ def _advise_beside_vip(key: str) -> str:
 
 
 def _advise_on_option(key: str, written: Block) -> str:
-    """Return where an option of the checks goes: first to those that the user has written, then to the type's."""
-    kind = find_type({"type": "http" if "path" in written else "tcp", **written})
-    of_user = [word for word in _CHECKS if word in written]
-    of_type = [kind.check] if kind and kind.check else []
-    for word in (*of_user, *of_type, "TCP_CHECK"):
-        if _takes_key(_CHECKS[word], key):
-            return f"it is an option of the check: {word}: {{{key}: ...}}"
-        if issubclass(_CHECKS[word], model.HttpGet) and _takes_key(model.SslUrl, key):
-            return f"it is an option of the page: {word}: {{url: [{{path: PATH, {key}: ...}}]}}"
+    """Return a remedy that names the check of which the key is an option, or ''. The user's checks are tried first."""
+    implied_type = "http" if "path" in written else "tcp"
+    service_type = find_type({"type": implied_type, **written})
+    candidates = [keyword for keyword in _CHECK_CLASSES if keyword in written]
+    if service_type and service_type.check_keyword:
+        candidates.append(service_type.check_keyword)
+    for keyword in (*candidates, "TCP_CHECK"):
+        if _takes_key(_CHECK_CLASSES[keyword], key):
+            return f"it is an option of the check: {keyword}: {{{key}: ...}}"
+        if issubclass(_CHECK_CLASSES[keyword], model.HttpGet) and _takes_key(model.SslUrl, key):
+            return f"it is an option of the page: {keyword}: {{url: [{{path: PATH, {key}: ...}}]}}"
     return ""

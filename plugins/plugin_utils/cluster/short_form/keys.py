@@ -18,7 +18,7 @@ SERVER_LISTS = ("real_server", "real_servers", "backup_real_server", "backup_rea
 
 
 class Key(NamedTuple):
-    """types: those of JSON Schema."""
+    """A key for the manual and for editors. types: the JSON Schema types of its value."""
 
     types: tuple[str, ...]
     help: str

@@ -14,13 +14,16 @@ if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.inventory import Inventory
 
 
-def list_named_servers(director: str, known: Inventory) -> list[str]:
-    """Return the hosts that a director's services name, and that need settings for that. Raises ValueError."""
-    if not known.is_on(director, "lvs_find_real_servers"):
+def list_named_servers(director: str, inventory: Inventory) -> list[str]:
+    """Return the inventory's hosts that a director's services name as real servers. Raises ValueError.
+
+    Services with `snat` are left out, because their servers need no settings.
+    """
+    if not inventory.is_on(director, "lvs_find_real_servers"):
         return []
-    config = derive.expand(known.description(director), director, known).config
+    config = derive.expand(inventory.description(director), director, inventory).config
     hosts: list[str] = []
     for service in long_form.list_blocks(config, "virtual_server"):
         if not is_on(service.get("snat")):
-            hosts += long_form.list_named_hosts(service, known)
+            hosts += long_form.list_named_hosts(service, inventory)
     return list(dict.fromkeys(hosts))

@@ -5,6 +5,9 @@
 
 A VIP's defaults follow from its own keywords, its `track`, and whether anything is balanced on it. Only VIPs that move
 together affect one another, because they have one election and one set of checks.
+
+`description` is the user's short form, and `config` the long form that is being built. A floating IP is a VIP without a
+virtual server: its clients talk to the master's own programs. `trackers` are keywords such as track_script.
 """
 
 from __future__ import annotations
@@ -23,12 +26,12 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     vips,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
-    Reading,
-    get_settings,
+    Context,
+    get_global_defs,
     has_any,
     is_on,
-    replace_settings,
-    respell,
+    normalize_keys,
+    set_global_defs,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import Track, read_tracks
 
@@ -61,228 +64,239 @@ _KEEPALIVED_REFRESH = 10
 clients to itself meanwhile."""
 
 
-class _Followers(NamedTuple):
-    """The addresses that follow one `track`. suffix: for the names of their blocks."""
+class _TrackGroup(NamedTuple):
+    """The VIPs that follow one `track`. suffix: ends the names of their tracker blocks and their sync group."""
 
     suffix: str
     tracks: list[Track]
-    members: list[Vip]
+    vips: list[Vip]
 
     def list_moving_with(self, vip: Vip) -> list[Vip]:
-        """Return the members that always have the same master as this one, including itself."""
-        return [vip] if vip.moves_alone else [other for other in self.members if not other.moves_alone]
+        """Return the VIPs that always have the same master as `vip`, including itself."""
+        return [vip] if vip.moves_alone else [other for other in self.vips if not other.moves_alone]
 
 
-def add_routers(reading: Reading, config: Block, description: Block, addresses: Sequence[Vip]) -> None:
-    """Add the blocks of all VIPs and gateways."""
-    all_followers = _group_by_track(reading, description, addresses)
-    has_own_instances = bool(list_blocks(description, "vrrp_instance"))
-    move_apart = len(all_followers) > 1 or has_own_instances or any(vip.moves_alone for vip in addresses)
-    syncs_connections = is_on(config["peer_link"]) and any(vip.is_balanced for vip in addresses)
-    needs_one_sync_daemon = syncs_connections and not move_apart and "directors" not in description
-    patient_vips: list[Vip] = []
-    for followers in all_followers:
-        tracked = _add_trackers(reading, config, followers)
-        host_tracks.check_fit(reading, description, followers.tracks, followers.members)
-        added = _add_instances(reading, config, followers, tracked)
-        patient_vips += [vip for vip, _instance in added if _sits_out_link_flaps(reading, vip)]
-        together = [instance for vip, instance in added if not vip.moves_alone]
-        if len(together) > 1:
-            _join_instances(reading, config, followers, together)
+def add_routers(context: Context, config: Block, description: Block, all_vips: Sequence[Vip]) -> None:
+    """Add the trackers, instances and sync groups of all VIPs and gateways to the long form."""
+    groups = _group_by_track(context, description, all_vips)
+    has_long_form_instances = bool(list_blocks(description, "vrrp_instance"))
+    can_move_apart = len(groups) > 1 or has_long_form_instances or any(vip.moves_alone for vip in all_vips)
+    syncs_connections = is_on(config["peer_link"]) and any(vip.is_balanced for vip in all_vips)
+    needs_one_sync_daemon = syncs_connections and not can_move_apart and "directors" not in description
+    vips_with_link_delay: list[Vip] = []
+    for group in groups:
+        trackers = _add_trackers(context, config, group)
+        host_tracks.check_against_vips(context, description, group.tracks, group.vips)
+        instances = _add_instances(context, config, group, trackers)
+        vips_with_link_delay += [vip for vip, _instance in instances if _needs_link_delay(context, vip)]
+        moving_together = [instance for vip, instance in instances if not vip.moves_alone]
+        if len(moving_together) > 1:
+            _add_sync_group(context, config, group, moving_together)
             if needs_one_sync_daemon:
-                _add_sync_daemon(config, together[0])
-    if patient_vips and not has_own_instances:
-        _add_link_delays(config, patient_vips)
+                _add_sync_daemon(config, moving_together[0])
+    if vips_with_link_delay and not has_long_form_instances:
+        _add_link_delays(config, vips_with_link_delay)
 
 
-def _add_instances(reading: Reading, config: Block, followers: _Followers, tracked: Block) -> list[tuple[Vip, Block]]:
-    """Add the instances that follow one `track`, and return each with its first VIP. tracked: their trackers."""
-    vips_by_instance = vips.group_by_instance(followers.members)
-    if not reading.has_keepalived:  # its reload may delete a route that one instance loses, although another has it
-        vips_by_instance = vips.share_routes(vips_by_instance)
+def _add_instances(context: Context, config: Block, group: _TrackGroup, trackers: Block) -> list[tuple[Vip, Block]]:
+    """Add the instances of a group's VIPs. Return each instance after its first VIP, which decides its defaults."""
+    vips_by_instance = vips.group_by_instance(group.vips)
+    if not context.has_keepalived:  # its reload may delete a route that one instance loses, although another has it
+        vips_by_instance = vips.distribute_routes(vips_by_instance)
     added = []
-    for members in vips_by_instance:
-        vip = members[0]._replace(is_balanced=any(member.is_balanced for member in members))
-        election = _choose_election(reading, config, followers, vip)
-        for_clients = _choose_for_clients(reading, config, followers, vip)
-        instance = vips.add_instance(reading, config, members, {**election, **for_clients, **tracked})
-        _restore_trackers(instance, tracked)
-        added.append((vip, instance))
+    for instance_vips in vips_by_instance:
+        first_vip = instance_vips[0]._replace(is_balanced=any(vip.is_balanced for vip in instance_vips))
+        election = _choose_election_defaults(context, config, group, first_vip)
+        floating_ip = _choose_floating_ip_defaults(context, config, group, first_vip)
+        instance = vips.add_instance(context, config, instance_vips, {**election, **floating_ip, **trackers})
+        for keyword in trackers.keys() & {*_OTHER_CHECKS, "track_interface"}:
+            is_replaced_by_user = instance[keyword] != trackers[keyword]
+            if is_replaced_by_user:  # the user's list and `track` both count
+                instance[keyword] = [*habits.as_list(instance[keyword]), *trackers[keyword]]
+        added.append((first_vip, instance))
     return added
 
 
-def _group_by_track(reading: Reading, description: Block, addresses: Sequence[Vip]) -> list[_Followers]:
-    """Return the addresses by their checks. With active_active, the same check expands differently."""
-    by_key: dict[tuple[str, bool, str], _Followers] = {}
-    for vip in addresses:
+def _group_by_track(context: Context, description: Block, all_vips: Sequence[Vip]) -> list[_TrackGroup]:
+    """Return the VIPs grouped by the `track` that they follow: the cluster's, or one in their own item.
+
+    VIPs with and without active_active are in different groups, because the same `track` expands differently for them.
+    """
+    groups: dict[tuple[str, bool, str], _TrackGroup] = {}
+    for vip in all_vips:
         has_own_track = vip.track is not None
         if has_own_track and description.get("gateway"):
             remedy = "write `track` beside `vip`"
-            reading.refuse("bad-value", f"{vip.path}.track", "with a gateway, all addresses must move together", remedy)
-        has_own_mode = vip.is_active_active != is_on(description.get("active_active"))
-        needs_bond = has_own_track or (has_own_mode and vip.is_active_active)
-        key = repr(vip.track), vip.is_active_active, _find_bond(vip) if needs_bond else ""
-        if key not in by_key:
-            track, path = (vip.track, vip.path) if has_own_track else (description.get("track"), reading.root)
-            suffix = f"_{vip.label}" if has_own_track or has_own_mode else ""
-            by_key[key] = _Followers(suffix, read_tracks(reading, track, f"{path}.track"), [])
-        by_key[key].members.append(vip)
-    return list(by_key.values())
+            context.refuse("bad-value", f"{vip.path}.track", "with a gateway, all addresses must move together", remedy)
+        overrides_active_active = vip.is_active_active != is_on(description.get("active_active"))
+        is_independent = has_own_track or (overrides_active_active and vip.is_active_active)
+        key = repr(vip.track), vip.is_active_active, _make_independent_key(vip) if is_independent else ""
+        if key not in groups:
+            track = vip.track if has_own_track else description.get("track")
+            parent_path = vip.path if has_own_track else context.root
+            suffix = f"_{vip.label}" if has_own_track or overrides_active_active else ""
+            groups[key] = _TrackGroup(suffix, read_tracks(context, track, f"{parent_path}.track"), vips=[])
+        groups[key].vips.append(vip)
+    return list(groups.values())
 
 
-def _find_bond(vip: Vip) -> str:
-    """Return what a VIP with its own `track` must have in common with another to move with it.
+def _make_independent_key(vip: Vip) -> str:
+    """Return a key that gives a VIP a group of its own, except beside VIPs that must have the same master.
 
-    A unit of `run` has one host, and a VRID that the user has chosen may stand for one virtual router.
+    Those are VIPs with `run`, whose units run on one host, and VIPs for which the user has chosen the same VRID.
     """
     if vip.units:
         return "run"
     return f"VRID {vip.keywords['virtual_router_id']}" if "virtual_router_id" in vip.keywords else vip.path
 
 
-def _add_trackers(reading: Reading, config: Block, followers: _Followers) -> Block:
-    """Add the blocks of one `track`, and return the keywords that the instances get for them."""
-    units = [unit for vip in followers.members for unit in vip.units]
+def _add_trackers(context: Context, config: Block, group: _TrackGroup) -> Block:
+    """Add the checks and scripts of a group's `track`, and return the keywords with which its instances track them."""
+    units = [unit for vip in group.vips for unit in vip.units]
     return tracking.add_trackers(
-        reading,
+        context,
         config,
-        [tracking.adapt_to_units(reading, track, units) for track in followers.tracks],
-        f"service{followers.suffix}",
-        may_yield=not followers.members[0].is_active_active,
-        is_service_address=not all(vip.is_balanced for vip in followers.members),
+        [tracking.adapt_to_units(context, track, units) for track in group.tracks],
+        f"service{group.suffix}",
+        may_yield=not group.vips[0].is_active_active,
+        has_floating_ip=not all(vip.is_balanced for vip in group.vips),
     )
 
 
-def _restore_trackers(instance: Block, tracked: Block) -> None:
-    """Add the blocks of `track` to each list of the user's that has replaced them."""
-    for word in tracked.keys() & {*_OTHER_CHECKS, "track_interface"}:
-        if instance[word] != tracked[word]:
-            instance[word] = [*habits.as_list(instance[word]), *tracked[word]]
+def _choose_election_defaults(context: Context, config: Block, group: _TrackGroup, vip: Vip) -> Block:
+    """Return the VRRP version, the timers and nopreempt, which are the same for VIPs that move together.
 
-
-def _choose_election(reading: Reading, config: Block, followers: _Followers, vip: Vip) -> Block:
-    """Return the timers and the failback, which are the same for VIPs that move together."""
-    moving = followers.list_moving_with(vip)
-    has_checks = any(track.host_key != "ping" for track in followers.tracks)
-    can_hand_over = is_on(config["peer_link"]) and not has_checks and not reading.has_keepalived
-    is_move_harmless = all(other.keeps_connections for other in moving)
-    is_fast = can_hand_over and is_move_harmless
-    defaults: Block = {"version": 3, "advert_int": _FAST_ADVERTS if is_fast else _USUAL_ADVERTS}
-    settings = respell(get_settings(config), model.GlobalDefs)
-    if reading.has_keepalived and "vrrp_garp_master_refresh" not in settings:
+    Adverts are fast only if a needless failover would break no connection. If a move breaks some, there is no failback.
+    """
+    moving_vips = group.list_moving_with(vip)
+    has_checks = any(track.host_key != "ping" for track in group.tracks)
+    can_hand_over = is_on(config["peer_link"]) and not has_checks and not context.has_keepalived
+    is_move_harmless = all(other.keeps_connections for other in moving_vips)
+    advert_int = _FAST_ADVERTS if can_hand_over and is_move_harmless else _USUAL_ADVERTS
+    defaults: Block = {"version": 3, "advert_int": advert_int}
+    global_defs = normalize_keys(get_global_defs(config), model.GlobalDefs)
+    if context.has_keepalived and "vrrp_garp_master_refresh" not in global_defs:
         defaults["garp_master_refresh"] = _KEEPALIVED_REFRESH
-    # A failback is one more move. But weights and preferences work only by preemption.
-    needs_preemption = vip.has_preference or _has_weights(reading, config, followers.tracks, moving)
+    # Weights and a preferred director work only by preemption.
+    needs_preemption = vip.has_preference or _has_weights(context, config, group.tracks, moving_vips)
     if not is_move_harmless and not needs_preemption:
         defaults["nopreempt"] = True
     return defaults
 
 
-def _has_weights(reading: Reading, config: Block, tracks: Sequence[Track], members: Sequence[Vip]) -> bool:
+def _has_weights(context: Context, config: Block, tracks: Sequence[Track], moving_vips: Sequence[Vip]) -> bool:
     """Return whether something changes the priority of these VIPs: their `track`, or a tracker of the long form."""
-    if any(tracking.has_weight(reading, track) for track in tracks):
+    if any(track.has_weight(has_keepalived=context.has_keepalived) for track in tracks):
         return True
-    names = {vip.name for vip in members}
+    names = {vip.name for vip in moving_vips}
     sync_groups = [block for block in list_blocks(config, "vrrp_sync_group") if names.intersection(list_members(block))]
-    owners = [*(vip.keywords for vip in members), *sync_groups]
-    return any(_lists_weighted_tracker(config, owner) for owner in owners)
+    instances_and_groups = [*(vip.keywords for vip in moving_vips), *sync_groups]
+    return any(_lists_weighted_tracker(config, block) for block in instances_and_groups)
 
 
-def _lists_weighted_tracker(config: Block, owner: Block) -> bool:
+def _lists_weighted_tracker(config: Block, instance_or_group: Block) -> bool:
     """Return whether a list such as track_script, of an instance or a sync group, has something with a weight."""
-    if owner.get("track_file"):  # it has a weight by default
+    if instance_or_group.get("track_file"):  # a tracked file has a weight by default
         return True
-    for word, block_keys in _TRACKER_BLOCKS.items():
-        blocks = [block for key in block_keys for block in habits.as_list(config.get(key))]
-        weighted = [str(block.get("name")) for block in blocks if isinstance(block, dict) and "weight" in block]
-        if any(_is_weighted(line, weighted) for line in habits.as_list(owner.get(word))):
+    for keyword, block_keys in _TRACKER_BLOCKS.items():
+        blocks = [block for key in block_keys for block in habits.as_list(config.get(key)) if isinstance(block, dict)]
+        weighted_names = [str(block.get("name")) for block in blocks if "weight" in block]
+        if any(_is_weighted(line, weighted_names) for line in habits.as_list(instance_or_group.get(keyword))):
             return True
     return False
 
 
-def _is_weighted(line: object, weighted: Sequence[str]) -> bool:
-    """Return whether a line such as `eth1 weight -20`, or its mapping, has a weight or names one of these blocks."""
+def _is_weighted(line: object, weighted_names: Sequence[str]) -> bool:
+    """Return whether a line such as `eth1 weight -20`, or its mapping, has a weight or names a block with a weight."""
     if isinstance(line, dict):
-        return "weight" in line or str(line.get("name")) in weighted
+        return "weight" in line or str(line.get("name")) in weighted_names
     name, *options = str(line).split() or [""]
-    return "weight" in options or name in weighted
+    return "weight" in options or name in weighted_names
 
 
-def _choose_for_clients(reading: Reading, config: Block, followers: _Followers, vip: Vip) -> Block:
-    """Return what a floating IP does for the clients of the host's own programs."""
-    if vip.is_balanced or vip.is_active_active or reading.has_keepalived:
+def _choose_floating_ip_defaults(context: Context, config: Block, group: _TrackGroup, vip: Vip) -> Block:
+    """Return the agent's keywords for the clients of a floating IP, or {} for any other VIP and for keepalived."""
+    if vip.is_balanced or vip.is_active_active or context.has_keepalived:
         return {}
     # A router's connections go on at the next master, so the old one must neither finish nor reset them.
-    is_router = is_on(get_settings(config).get("conntrack_sync"))
-    on_move = {} if is_router else _choose_on_move(followers, vip, has_link=is_on(config["peer_link"]))
+    is_router = is_on(get_global_defs(config).get("conntrack_sync"))
+    on_move = {} if is_router else _choose_on_move(group, vip, has_peer_link=is_on(config["peer_link"]))
     return {**on_move, "redispatch": True, "reply_from_vip": True}
 
 
-def _choose_on_move(followers: _Followers, vip: Vip, *, has_link: bool) -> Block:
-    """Return the keyword that says what becomes of a floating IP's open connections when it moves."""
-    moving = followers.list_moving_with(vip)
-    if any(other.units for other in moving):
+def _choose_on_move(group: _TrackGroup, vip: Vip, *, has_peer_link: bool) -> Block:
+    """Return the keyword that says what becomes of a floating IP's open connections when it moves.
+
+    The old master finishes them, unless a check may stand for a role such as the primary. Then it resets them.
+    """
+    moving_vips = group.list_moving_with(vip)
+    if any(other.units for other in moving_vips):
         return {}  # the stop of the units ends them
-    has_other_checks = any(has_any(other.keywords, *_OTHER_CHECKS) for other in moving)
-    may_have_role = has_other_checks or not tracking.may_finish(followers.tracks)
+    has_other_checks = any(has_any(other.keywords, *_OTHER_CHECKS) for other in moving_vips)
+    may_have_role = has_other_checks or not tracking.may_finish(group.tracks)
     if may_have_role:
-        return {} if is_on(vip.keywords.get("finish_timeout")) else {"reset_connections": True}
-    return {"finish_timeout": _FINISH_TIMEOUT} if has_link else {}
+        user_wants_finishing = is_on(vip.keywords.get("finish_timeout"))
+        return {} if user_wants_finishing else {"reset_connections": True}
+    return {"finish_timeout": _FINISH_TIMEOUT} if has_peer_link else {}
 
 
-def _sits_out_link_flaps(reading: Reading, vip: Vip) -> bool:
-    """Return whether a master keeps this VIP while its link is down for less time than the backups wait for adverts.
+def _needs_link_delay(context: Context, vip: Vip) -> bool:
+    """Return whether a master should keep this VIP while its link is down for less time than backups wait for adverts.
 
     A link that stays down delays no failover by this, because the master could not have told the backups anyway.
     """
     has_usual_timers = not vip.is_balanced and not has_any(vip.keywords, "advert_int", "down_timer_adverts")
-    return has_usual_timers and not reading.has_keepalived
+    return has_usual_timers and not context.has_keepalived
 
 
-def _add_link_delays(config: Block, addresses: Sequence[Vip]) -> None:
+def _add_link_delays(config: Block, delayed_vips: Sequence[Vip]) -> None:
     """Delay the loss of the links of these VIPs, unless the user has written delays."""
-    interfaces = dict.fromkeys(format_name(vip.keywords.get("interface", keys.AUTO)) for vip in addresses)
+    interfaces = dict.fromkeys(format_name(vip.keywords.get("interface", keys.AUTO)) for vip in delayed_vips)
     config.setdefault("interface_up_down_delays", [{"interface": name, **_LINK_DELAYS} for name in interfaces])
 
 
-def _join_instances(reading: Reading, config: Block, followers: _Followers, instances: Sequence[Block]) -> None:
-    """Add the sync group that makes these instances move together."""
-    members = [vip for vip in followers.members if not vip.moves_alone]
-    name = f"{_SYNC_GROUP_NAME}{followers.suffix}"
-    sync_group: Block = {"name": name, "group": [instance["name"] for instance in instances]}
-    if _has_weights(reading, config, followers.tracks, members):
+def _add_sync_group(context: Context, config: Block, group: _TrackGroup, instances: Sequence[Block]) -> None:
+    """Add the sync group that makes these instances move together, and warn of the pitfalls of that."""
+    synced_vips = [vip for vip in group.vips if not vip.moves_alone]
+    instance_names = [instance["name"] for instance in instances]
+    sync_group: Block = {"name": f"{_SYNC_GROUP_NAME}{group.suffix}", "group": instance_names}
+    if _has_weights(context, config, group.tracks, synced_vips):
         sync_group["sync_group_tracking_weight"] = True
-    path = reading.append_block(config, "vrrp_sync_group", sync_group, f"{reading.root}.vip")
-    for word in _NOTIFY_KEYS:  # a script beside `vip` runs once for a move, unless a VIP has one of its own
-        sharing = [instance for instance in instances if word in instance]
-        if len(sharing) > 1 and not any(word in vip.own for vip in members):
-            sync_group[word] = sharing[0][word]
-            reading.places[f"{path}.{word}"] = f"{reading.root}.{word}"
-            for instance in sharing:
-                del instance[word]
-    _warn_of_different_trackers(reading, members)
-    if not any(vip.is_balanced for vip in members):  # otherwise the directors compare their services
-        host_tracks.warn_of_silent_network(reading, config, followers.tracks, members)
+    long_path = context.append_block(config, "vrrp_sync_group", sync_group, f"{context.root}.vip")
+    # A notify script beside `vip` goes from the instances to the sync group, so that it runs once for a move.
+    for keyword in _NOTIFY_KEYS:
+        notifying = [instance for instance in instances if keyword in instance]
+        is_overridden = any(keyword in vip.item_keywords for vip in synced_vips)
+        if len(notifying) > 1 and not is_overridden:
+            sync_group[keyword] = notifying[0][keyword]
+            context.short_paths[f"{long_path}.{keyword}"] = f"{context.root}.{keyword}"
+            for instance in notifying:
+                del instance[keyword]
+    _warn_of_different_trackers(context, synced_vips)
+    if not any(vip.is_balanced for vip in synced_vips):  # otherwise the directors compare their services
+        host_tracks.warn_of_silent_network(context, config, group.tracks, synced_vips)
 
 
-def _warn_of_different_trackers(reading: Reading, members: Sequence[Vip]) -> None:
+def _warn_of_different_trackers(context: Context, synced_vips: Sequence[Vip]) -> None:
     """Warn if VIPs that move together have different lists of checks or scripts."""
-    lists_by_vip = ([vip.own[word] for word in _TRACKED_LISTS if word in vip.own] for vip in members)
-    variants = {repr(lists) for lists in lists_by_vip if lists}
+    variants = set()
+    for vip in synced_vips:
+        if lists := [vip.item_keywords[keyword] for keyword in _TRACKED_LISTS if keyword in vip.item_keywords]:
+            variants.add(repr(lists))
     if len(variants) > 1:
         message = "these VIPs move together, so only a host that passes the checks of all of them gets any"
         remedy = "to let each VIP follow its own check, give it a `track`, or `directors`"
-        reading.warn("tracks-differ", f"{reading.root}.vip", message, remedy)
+        context.warn("tracks-differ", f"{context.root}.vip", message, remedy)
 
 
 def _add_sync_daemon(config: Block, instance: Block) -> None:
-    """Let the sync daemon follow this instance of a sync group, unless the user has placed the daemon.
+    """Tie the IPVS sync daemon to this instance of a sync group, unless the user has given the daemon an interface.
 
-    For several instances, peer_link would make each director send and receive.
+    Otherwise, with several instances, peer_link would make each director both send and receive.
     """
-    settings = get_settings(config)
-    written = settings.get("lvs_sync_daemon", {})
+    global_defs = get_global_defs(config)
+    written = global_defs.get("lvs_sync_daemon", {})
     has_only_options = isinstance(written, dict) and "interface" not in written
     if has_only_options:
         daemon = {"interface": instance["interface"], "instance": instance["name"], "id": instance["virtual_router_id"]}
-        replace_settings(config, {**settings, "lvs_sync_daemon": {**daemon, **written}})
+        set_global_defs(config, {**global_defs, "lvs_sync_daemon": {**daemon, **written}})

@@ -1,10 +1,14 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the items of `services`, and adds their virtual servers, with the keywords of service_defaults.py; pure."""
+"""Reads the items of `services`, and adds their virtual servers, with the keywords of service_defaults.py; pure.
+
+`written` is such an item as the user wrote it, and `config` is the long form that is being built.
+"""
 
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
@@ -23,11 +27,11 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     service_defaults,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
-    Reading,
+    Context,
     has_any,
-    list_items,
     list_keywords,
-    respell,
+    list_with_paths,
+    normalize_keys,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
     TYPES,
@@ -47,117 +51,121 @@ _ONLY_FOR = {
 """In a type with both protocols, these keywords go to only one of them."""
 
 
-def read_services(reading: Reading, value: object, vips: Sequence[str]) -> list[Service]:
-    """Return the items of `services` whose type is known. vips: the addresses of an item that names none."""
-    items = list_items(value, f"{reading.root}.services")
-    return [service for written, path in items for service in _read_item(reading, written, path, vips)]
+def read_services(context: Context, value: object, vips: Sequence[str]) -> list[Service]:
+    """Return a service for each valid item of `services` and each of its ports. vips: for an item that names none."""
+    items = list_with_paths(value, f"{context.root}.services")
+    return [service for written, path in items for service in _read_item(context, written, path, vips)]
 
 
-def _read_item(reading: Reading, written: object, path: str, vips: Sequence[str]) -> list[Service]:
+def _read_item(context: Context, written: object, path: str, vips: Sequence[str]) -> list[Service]:
     """Return a service for each port of one item, or none if the item has no known type."""
     if not isinstance(written, dict):
         remedy = "write a mapping such as {type: http, real_servers: web}"
-        reading.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
+        context.refuse("bad-value", path, f"{shape_of(written)} does not belong here", remedy)
         return []
-    if _is_by_name(written):
+    if _maps_names_to_services(written):
         remedy = "write a list, in which each service begins with `- type: ...`. Its name can be `snmp_name`"
-        reading.refuse("bad-value", path, "a list is expected here, not a mapping with names as keys", remedy)
+        context.refuse("bad-value", path, "a list is expected here, not a mapping with names as keys", remedy)
         return []
     ports = written["port"] if isinstance(written.get("port"), list) else []
-    if ports and not any(map(is_nested, ports)):
-        return [service for port in ports for service in _read_item(reading, {**written, "port": port}, path, vips)]
-    hints.check_keys(reading, written, path, keys.OF_SERVICE, [*list_keywords(model.VirtualServer), *CHECKS])
-    kind = read_type(reading, written, path)
-    if kind is None:
+    if ports and not any(map(is_nested, ports)):  # read the item again for each single port
+        return [service for port in ports for service in _read_item(context, {**written, "port": port}, path, vips)]
+    hints.check_keys(context, written, path, keys.OF_SERVICE, [*list_keywords(model.VirtualServer), *CHECKS])
+    service_type = read_type(context, written, path)
+    if service_type is None:
         return []
-    _require_values(reading, kind, written, path)
-    has_one_primary = primaries.has_one_primary(kind, written, has_keepalived=reading.has_keepalived)
-    return [Service(kind, written, path, _list_addresses(reading, written, path, vips), has_one_primary)]
+    _require_values(context, service_type, written, path)
+    has_one_primary = primaries.has_one_primary(service_type, written, has_keepalived=context.has_keepalived)
+    return [Service(service_type, written, path, _list_addresses(context, written, path, vips), has_one_primary)]
 
 
 def list_virtual_servers(services: Sequence[Service], config: Block) -> list[Block]:
     """Return what the user has written for each virtual server of either form, with its address."""
-    of_short_form = [{**service.written, **head} for service in services for head, _origin in service.heads]
-    return [*of_short_form, *list_blocks(config, "virtual_server")]
+    blocks = [{**service.written, **address} for service in services for address, _path in service.addresses]
+    return [*blocks, *list_blocks(config, "virtual_server")]
 
 
-def find_used_vips(blocks: Sequence[Block], config: Block, vips: Sequence[Address]) -> set[Address]:
-    """Return the VIPs that these virtual servers use.
+def find_used_vips(virtual_servers: Sequence[Block], config: Block, vips: Sequence[Address]) -> set[Address]:
+    """Return those of the VIPs that these virtual servers use.
 
-    A firewall mark, a range, or an address that is no instance's may depend on any of the VIPs, so all count then.
+    A firewall mark, a range, or an address that no instance has may depend on any of the VIPs, so all count then.
     """
     groups = {str(group.get("name")): group.get("members") for group in list_blocks(config, "virtual_server_group")}
-    used = set()
-    for block in blocks:
-        group_members = groups.get(str(block.get("group")))
-        for endpoint in habits.as_list(group_members or block):
+    used_addresses = set()
+    for server in virtual_servers:
+        group_members = groups.get(str(server.get("group")))
+        for endpoint in habits.as_list(group_members or server):
             text = str(endpoint.get("address") if isinstance(endpoint, dict) else endpoint)
             address, _port = habits.split_endpoint(text)
-            used.add(parse_vip(address))
-    of_long_form = {vip for instance in list_blocks(config, "vrrp_instance") for vip in list_vips(instance)}
-    are_all_known = used <= {*vips, *of_long_form}
-    return {vip for vip in vips if vip in used} if are_all_known else set(vips)
+            used_addresses.add(parse_vip(address))  # None for a mark or a range
+    long_form_vips = {vip for instance in list_blocks(config, "vrrp_instance") for vip in list_vips(instance)}
+    uses_only_vips = used_addresses <= {*vips, *long_form_vips}
+    return {vip for vip in vips if vip in used_addresses} if uses_only_vips else set(vips)
 
 
-def add_service(reading: Reading, config: Block, service: Service, method: str) -> None:
-    """Add a virtual server for each VIP and protocol of a service. method: the cluster's default of lvs_method."""
+def add_service(context: Context, config: Block, service: Service, *, default_method: str) -> None:
+    """Add a virtual server for each VIP and protocol of a service. default_method: the cluster's lvs_method."""
     protocols = _list_protocols(service)
-    for head, origin in service.heads:
-        for protocol in protocols:
-            keywords = _select_keywords(service.written, [other for other in protocols if other != protocol])
-            start, respelt = {"protocol": protocol, "lvs_method": method}, respell(keywords, model.VirtualServer)
-            defaults = {**head, **service_defaults.choose(reading, config, service, start, respelt)}
-            block = checks.merge_keywords(defaults, keywords, model.VirtualServer)
-            long_path = reading.append_block(config, "virtual_server", block, service.path)
-            for word in defaults.keys() - keywords.keys() - set(CHECKS):
-                reading.places[f"{long_path}.{word}"] = origin if word == "address" else service.path
-            checks.note_places(reading, service.written, service.path, long_path)
+    for (address, address_path), protocol in itertools.product(service.addresses, protocols):
+        keywords = _select_keywords(service.written, [other for other in protocols if other != protocol])
+        canonical = normalize_keys(keywords, model.VirtualServer)
+        chosen = service_defaults.choose(context, config, service, canonical, protocol=protocol, method=default_method)
+        defaults = {**address, **chosen}
+        block = checks.merge_keywords(defaults, keywords, model.VirtualServer)
+        long_path = context.append_block(config, "virtual_server", block, service.path)
+        # The user has not written the defaults, so a finding about one of them names the item or its VIP.
+        for keyword in defaults.keys() - keywords.keys() - set(CHECKS):
+            context.short_paths[f"{long_path}.{keyword}"] = address_path if keyword == "address" else service.path
+        checks.note_short_paths(context, service.written, service.path, long_path)
 
 
 def _list_protocols(service: Service) -> list[str]:
     """Return the protocols whose defaults a service gets: all of its type's, or one if the user has named one."""
-    of_type = list(service.kind.keywords)
+    type_protocols = list(service.type.keywords)
     if "protocol" not in service.written:
-        return of_type
+        return type_protocols
     named = str(service.written["protocol"]).upper()
-    return [named if named in of_type else of_type[0]]
+    return [named if named in type_protocols else type_protocols[0]]
 
 
-def _is_by_name(written: Block) -> bool:
+def _maps_names_to_services(written: Block) -> bool:
     """Return whether this is a mapping from names to services, rather than one service."""
     return bool(written) and all(isinstance(part, dict) and "type" in part for part in written.values())
 
 
-def _require_values(reading: Reading, kind: ServiceType, written: Block, path: str) -> None:
+def _require_values(context: Context, service_type: ServiceType, written: Block, path: str) -> None:
     """Refuse a service whose port, VIP, protocol or servers are missing or cannot work."""
     for key in ("port", "vip"):
         if remedy := habits.advise_on_several(written.get(key)):
-            reading.refuse("bad-value", f"{path}.{key}", "this is a single string, not a list", remedy)
-    if kind.port is None and not has_any(written, "port", "ports", "fwmark", "group"):
+            context.refuse("bad-value", f"{path}.{key}", "this is a single string, not a list", remedy)
+    if service_type.port is None and not has_any(written, "port", "ports", "fwmark", "group"):
         remedy = "add the port that clients connect to"
-        reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", remedy)
-    is_udp_as_tcp = kind is TYPES["tcp"] and str(written.get("protocol")).upper() == "UDP"
+        context.refuse("missing-keyword", f"{path}.port", "this type has no default port", remedy)
+    is_udp_as_tcp = service_type is TYPES["tcp"] and str(written.get("protocol")).upper() == "UDP"
     if is_udp_as_tcp and not has_any(written, "TCP_CHECK", "checks"):
         remedy = "write `type: udp` without `protocol`. If the servers also listen on TCP, add `TCP_CHECK: {}` instead"
-        reading.refuse("bad-value", f"{path}.protocol", "the type tcp would check these servers by TCP", remedy)
+        context.refuse("bad-value", f"{path}.protocol", "the type tcp would check these servers by TCP", remedy)
     if re.fullmatch("[0-9]+-[0-9]+", str(written.get("port"))):
-        reading.refuse("bad-value", f"{path}.port", "this is a range", f"write `ports: [{written['port']}]`")
+        context.refuse("bad-value", f"{path}.port", "this is a range", f"write `ports: [{written['port']}]`")
     if not any(written.get(key) for key in ("real_servers", "real_server", "dns_pool")):
         remedy = "add the name of a group of the inventory, or a list of hosts or addresses"
-        reading.refuse("missing-keyword", f"{path}.real_servers", "the service has no servers", remedy)
+        context.refuse("missing-keyword", f"{path}.real_servers", "the service has no servers", remedy)
 
 
-def _list_addresses(reading: Reading, written: Block, path: str, vips: Sequence[str]) -> list[tuple[Block, str]]:
-    """Return the key `address` of each virtual server, with the place that it comes from."""
+def _list_addresses(context: Context, written: Block, path: str, vips: Sequence[str]) -> list[tuple[Block, str]]:
+    """Return {"address": VIP} for each VIP of a service, with the path at which the user wrote that VIP.
+
+    An item with `address`, `group` or only a firewall mark says itself where it listens, and gets one empty mapping.
+    """
     if "vip" in written and "address" in written:
-        reading.refuse("duplicate-keyword", f"{path}.address", "vip is set as well", "keep one of them")
+        context.refuse("duplicate-keyword", f"{path}.address", "vip is set as well", "keep one of them")
     is_plain_mark = "fwmark" in written and "ports" not in written
     if is_plain_mark or has_any(written, "address", "group"):
         return [({}, path)]
-    addresses = list_items(written["vip"], f"{path}.vip") if "vip" in written else [(vip, path) for vip in vips]
-    if not addresses and not reading.errors:
+    addresses = list_with_paths(written["vip"], f"{path}.vip") if "vip" in written else [(vip, path) for vip in vips]
+    if not addresses and not context.errors:
         remedy = "add `vip: ADDRESS` beside `services`"
-        reading.refuse("missing-keyword", path, "the service has no address", remedy)
+        context.refuse("missing-keyword", path, "the service has no address", remedy)
     return [({"address": format_name(address).partition("/")[0]}, origin) for address, origin in addresses]
 
 

@@ -1,7 +1,12 @@
 # Copyright (c) 2026, lvs.cluster authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Expands `track` into a vrrp_track_check, or for keepalived into scripts; pure."""
+"""Expands `track` into a vrrp_track_check, or for keepalived into scripts; pure.
+
+A check that fails closed puts the host into FAULT, so no host has the VIP while all fail. A check that fails open only
+yields the VIP to a host that passes. The conditions of a vrrp_track_check are its unit and its checks such as HTTP_GET.
+`config` is the long form that is being built.
+"""
 
 from __future__ import annotations
 
@@ -19,9 +24,9 @@ from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form imp
     primaries,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
-    Reading,
+    Context,
     has_any,
-    has_key,
+    has_nested_key,
     is_on,
 )
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
@@ -46,70 +51,63 @@ _RESTORE_BACKSLASHES = ("/bin/bash", "-c", 'printf -v b %q " "; exec "${@//"$0"/
 
 
 def add_trackers(
-    reading: Reading, config: Block, tracks: Sequence[Track], name: str, *, may_yield: bool, is_service_address: bool
+    context: Context, config: Block, tracks: Sequence[Track], name: str, *, may_yield: bool, has_floating_ip: bool
 ) -> Block:
-    """Add the blocks that examine the services. Returns the keywords that the instances get for them.
+    """Add the blocks for all parts of a `track`, and return the keywords with which the instances track them.
 
     name: that of the first block. may_yield: the instances can give up their clients without a FAULT.
-    is_service_address: clients reach the tracked application on some of the VIPs.
+    has_floating_ip: clients reach the tracked application itself on some of the VIPs.
     """
     keywords: Block = {}
-    for number, track in enumerate(tracks, 1):
-        block_name = name if number == 1 else f"{name}_{number}"
+    for track, block_name in zip(tracks, host_tracks.number_names(name, len(tracks))):
         if track.host_key:
-            added = host_tracks.add_tracker(reading, config, track, block_name)
+            added = host_tracks.add_tracker(context, config, track, block_name)
         else:
-            completed = _add_defaults(reading, track, may_yield=may_yield, is_service_address=is_service_address)
-            added = _add_tracker(reading, config, track, completed, block_name)
-        for word, value in added.items():
-            keywords[word] = [*keywords.get(word, ()), *value] if isinstance(value, list) else value
+            completed = _complete_keys(context, track, may_yield=may_yield, has_floating_ip=has_floating_ip)
+            added = _add_tracker(context, config, track, completed, block_name)
+        for keyword, value in added.items():  # lists such as track_check grow
+            keywords[keyword] = [*keywords.get(keyword, ()), *value] if isinstance(value, list) else value
     return keywords
 
 
-def _add_defaults(reading: Reading, track: Track, *, may_yield: bool, is_service_address: bool) -> Block:
-    """Return the keys of a track, and after them the defaults for its failure, its clients' port and its election."""
+def _complete_keys(context: Context, track: Track, *, may_yield: bool, has_floating_ip: bool) -> Block:
+    """Return the user's keys of a track, followed by the defaults for failing open, client_port and one_primary."""
     written = track.written
-    defaults = dict(_choose_on_failure(reading, track, may_yield=may_yield))
-    may_guess_port = is_service_address and not reading.has_keepalived and "client_port" not in written
-    if may_guess_port and (port := _find_client_port(track)):
-        defaults.update(client_port=port, client_port_guessed=True)
+    defaults = dict(_choose_on_failure(context, track, may_yield=may_yield))
+    may_guess_port = has_floating_ip and not context.has_keepalived and "client_port" not in written
+    client_port = _find_client_port(track) if may_guess_port else None
+    if client_port:
+        defaults.update(client_port=client_port, client_port_guessed=True)
     may_elect = may_yield and "weight" not in written and not track.fails_open
-    if may_elect and primaries.has_one_primary(track.kind, written, has_keepalived=reading.has_keepalived):
+    if may_elect and primaries.has_one_primary(track.type, written, has_keepalived=context.has_keepalived):
         defaults["one_primary"] = True
     return {**written, **{key: value for key, value in defaults.items() if key not in written}}
 
 
-def adapt_to_units(reading: Reading, track: Track, units: Sequence[str]) -> Track:
-    """Let a track fail open if what it checks is started by `run`: a port, or one of those units.
+def adapt_to_units(context: Context, track: Track, units: Sequence[str]) -> Track:
+    """Return the track, set to fail open if it checks what `run` starts: a port, or one of these systemd units.
 
     Such a check can pass only after the host has got the VIP. If it failed closed, no host would ever get the VIP.
     """
-    written, kind = track.written, track.kind
+    written, service_type = track.written, track.type
     has_user_decided = track.fails_open is not None or has_any(written, "yield_on_failure", "weight")
     if not units or has_user_decided:
         return track
     if "script" in written:
         message = "every host must pass this script before it gets the VIP, although only the holder runs the units"
         remedy = "add `fail_open: true` to `track` if the script asks those units, or else `fail_open: false`"
-        reading.warn("track-fails-closed", f"{track.path}.script", message, remedy)
+        context.warn("track-fails-closed", f"{track.path}.script", message, remedy)
         return track
-    if _asks_for_primary(kind, written):
+    if _asks_for_primary(service_type, written):
         return track
-    asks_port = kind is not None
+    asks_port = service_type is not None
     asks_unit_of_run = track_check.unit_name(str(written.get("unit"))) in map(track_check.unit_name, units)
     return track._replace(fails_open=True) if asks_port or asks_unit_of_run else track
 
 
-def _asks_for_primary(kind: ServiceType | None, written: Block) -> bool:
+def _asks_for_primary(service_type: ServiceType | None, written: Block) -> bool:
     """Return whether a check has the type of a database, or `one_primary`."""
-    return is_on(written.get("one_primary")) or (kind is not None and kind.has_primary)
-
-
-def has_weight(reading: Reading, track: Track) -> bool:
-    """Return whether a failure of this check moves the VIP by preemption."""
-    if track.host_key:
-        return host_tracks.has_weight(reading, track)
-    return "weight" in track.written or (reading.has_keepalived and bool(track.fails_open))
+    return is_on(written.get("one_primary")) or (service_type is not None and service_type.has_primary)
 
 
 def may_finish(tracks: Sequence[Track]) -> bool:
@@ -119,91 +117,95 @@ def may_finish(tracks: Sequence[Track]) -> bool:
     """
     applications = [track for track in tracks if track.host_key in ("", "process")]
     is_database = any(fail_open.names_database(track.written) for track in applications)
-    return bool(applications) and all(track.is_of_health for track in applications) and not is_database
+    return bool(applications) and all(track.is_health_check for track in applications) and not is_database
 
 
-def _choose_on_failure(reading: Reading, track: Track, *, may_yield: bool) -> Block:
-    """Return the keywords that make a check fail open, if it should. Without them, a failure is a FAULT."""
-    if reading.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
+def _choose_on_failure(context: Context, track: Track, *, may_yield: bool) -> Block:
+    """Return the keywords that make a check fail open, or {} if it fails closed. Warn if that is a doubtful guess."""
+    if context.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
         return {"weight": host_tracks.FAIL_OPEN_WEIGHT} if track.fails_open else {}
     is_guessed = track.fails_open is None and "yield_on_failure" not in track.written
     if is_guessed and (not may_yield or "weight" in track.written):
         return {}
-    if is_guessed and (key := track.guess.doubt):
+    doubtful_key = track.guess.doubtful_key
+    if is_guessed and doubtful_key:
         message = (
-            f"this {key} may stand for a role such as the primary, so no host has the VIP while it fails on all,"
-            " and a move ends its connections"
+            f"this {doubtful_key} may stand for a role such as the primary, so no host has the VIP while it fails on"
+            " all, and a move ends its connections"
         )
         remedy = "add `fail_open: true` to `track` if all hosts may serve at once, or else `fail_open: false`"
-        reading.warn("track-fails-closed", f"{track.path}.{key}", message, remedy)
-    return _YIELDING if track.is_of_health else {}
+        context.warn("track-fails-closed", f"{track.path}.{doubtful_key}", message, remedy)
+    return _YIELDING if track.is_health_check else {}
 
 
 def _find_client_port(track: Track) -> object:
     """Return the tracked port, which clients probably use too, or None."""
-    if track.kind is None or has_key(track.written, "connect_ip"):
+    if track.type is None or has_nested_key(track.written, "connect_ip"):
         return None
-    return track.written.get("port", track.kind.port)
+    return track.written.get("port", track.type.port)
 
 
-def _add_tracker(reading: Reading, config: Block, track: Track, completed: Block, name: str) -> Block:
-    """Add the blocks for a track's conditions and its `script`. Returns the keywords that the instances get for them.
+def _add_tracker(context: Context, config: Block, track: Track, completed: Block, name: str) -> Block:
+    """Add a vrrp_track_check for a track's conditions, and a vrrp_script for its `script`, as far as it has them.
 
     completed: the keys of the track with its defaults.
     """
     without_script = {key: value for key, value in completed.items() if key != "script"}
     has_conditions = not SCRIPT_KEYS.issuperset(without_script)
-    keywords = _add_conditions(reading, config, without_script, track.path, name) if has_conditions else {}
+    keywords = _add_conditions(context, config, without_script, track.path, name) if has_conditions else {}
     if "script" not in completed:
         return keywords
     if is_on(completed.get("one_primary")):
         keywords["reset_connections"] = True
-    # A script beside a database asks for no role, unless the user says so.
+    # A default one_primary is meant for the database's check. The script gets it only if the user has written it.
     script_keys = SCRIPT_KEYS if "one_primary" in track.written else SCRIPT_KEYS - {"one_primary", "same_data"}
     options = {key: value for key, value in completed.items() if key in script_keys}
     script = {"user": "root", **_SCRIPT_TIMERS, **options, "name": f"{completed.get('name', name)}_script"}
-    reading.append_block(config, "vrrp_script", script, track.path)
+    context.append_block(config, "vrrp_script", script, track.path)
     keywords.setdefault("track_script", []).append(script["name"])
     return keywords
 
 
-def _add_conditions(reading: Reading, config: Block, written: Block, path: str, name: str) -> Block:
-    """Add a vrrp_track_check, or for keepalived scripts. Returns the keywords that the instances get for them."""
-    kind = read_type(reading, written, path) if has_any(written, *keys.OF_TRACK) else None
-    is_database = kind is not None and _asks_for_primary(kind, written)
+def _add_conditions(context: Context, config: Block, written: Block, path: str, name: str) -> Block:
+    """Add a vrrp_track_check, or for keepalived the scripts that do the same. Return the instances' keywords."""
+    service_type = read_type(context, written, path) if has_any(written, *keys.OF_TRACK) else None
+    is_database = service_type is not None and _asks_for_primary(service_type, written)
     defaults: Block = {"name": name, **(_DATABASE_TIMERS if is_database else _TIMERS)}
     if is_database and is_on(written.get("one_primary")):
-        defaults.update(primaries.limit_wrong_replies(written, "timeout"))
-    if kind is not None:
-        defaults.update(_make_conditions(reading, kind, written, path))
-    keywords = {key: value for key, value in written.items() if key not in keys.OF_TRACK}
-    block = checks.merge_keywords(defaults, keywords, model.VrrpTrackCheck)
+        defaults.update(primaries.choose_reply_timeout(written, "timeout"))
+    if service_type is not None:
+        defaults.update(_make_conditions(context, service_type, written, path))
+    long_keywords = {key: value for key, value in written.items() if key not in keys.OF_TRACK}
+    block = checks.merge_keywords(defaults, long_keywords, model.VrrpTrackCheck)
     if "port" in written:
         block = checks.set_port(block, written["port"])
-    if reading.has_keepalived and _fits_scripts(block, written):
-        return {"track_script": _add_scripts(reading, config, block, keywords, path)}
-    long_path = reading.append_block(config, "vrrp_track_check", block, path)
-    checks.note_places(reading, written, path, long_path)
-    for word in defaults.keys() - keywords.keys():
-        reading.places.setdefault(f"{long_path}.{word}.connect_port", f"{path}.port")
+    if context.has_keepalived and _fits_scripts(block, written):
+        return {"track_script": _add_scripts(context, config, block, long_keywords, path)}
+
+    long_path = context.append_block(config, "vrrp_track_check", block, path)
+    checks.note_short_paths(context, written, path, long_path)
+    for keyword in defaults.keys() - long_keywords.keys():  # a finding about a default check's port names `port`
+        context.short_paths.setdefault(f"{long_path}.{keyword}.connect_port", f"{path}.port")
     on_move = {"reset_connections": True} if is_database else {}
     return {**on_move, "track_check": [block["name"]]}
 
 
-def _make_conditions(reading: Reading, kind: ServiceType, written: Block, path: str) -> Block:
+def _make_conditions(context: Context, service_type: ServiceType, written: Block, path: str) -> Block:
     """Return the checks that a type has for a port on this host."""
-    port = written.get("port", kind.port)
+    port = written.get("port", service_type.port)
     if port is None:
-        reading.refuse("missing-keyword", f"{path}.port", "this type has no default port", "add the port")
-    conditions = kind.make_checks(written)
+        context.refuse("missing-keyword", f"{path}.port", "this type has no default port", "add the port")
+    conditions = service_type.make_checks(written)
     conditions.pop("PING_CHECK", None)  # this host is up
-    if kind.check in written:
-        conditions.setdefault(kind.check, {})
-    if "DNS_CHECK" in conditions and not reading.has_keepalived:
-        conditions = checks.spare_upstream(conditions, written)
-    if kind.is_resolver and is_on(written.get("yield_on_failure")):  # or all hosts would give up the VIP together
+    if service_type.check_keyword in written:
+        conditions.setdefault(service_type.check_keyword, {})
+    if "DNS_CHECK" in conditions and not context.has_keepalived:
+        conditions = checks.slow_down_query(conditions, written)
+    # All hosts can lose their upstream together, so only a check that fails open may ask for it.
+    if service_type.is_resolver and is_on(written.get("yield_on_failure")):
         conditions.update(checks.make_upstream_check(conditions, written, checks.TRACKED_UPSTREAM_TIMERS))
-    if not kind.check or is_on(written.get("patroni")):  # Patroni gives 503 also for a database that is down
+    # Patroni gives 503 for a standby and for a database that is down. The port tells them apart.
+    if not service_type.check_keyword or is_on(written.get("patroni")):
         conditions["TCP_CHECK"] = checks.choose_tcp_options(port)
     return checks.set_port(conditions, port)
 
@@ -213,19 +215,19 @@ def _fits_scripts(block: Block, written: Block) -> bool:
 
     Otherwise cluster/agent_only.py refuses the tracked check, and names the nearest script.
     """
-    known = {"type", "unit", "port", "path", "patroni", *SCRIPT_KEYS}
-    has_script_for_each_check = all(word in ("TCP_CHECK", "HTTP_GET", "SSL_GET") for word in CHECKS if word in block)
-    return known.issuperset(written) and has_script_for_each_check
+    scriptable_keys = {"type", "unit", "port", "path", "patroni", *SCRIPT_KEYS}
+    used_checks = block.keys() & set(CHECKS)
+    return scriptable_keys.issuperset(written) and used_checks <= {"TCP_CHECK", "HTTP_GET", "SSL_GET"}
 
 
-def _add_scripts(reading: Reading, config: Block, block: Block, keywords: Block, path: str) -> list[str]:
+def _add_scripts(context: Context, config: Block, block: Block, keywords: Block, path: str) -> list[str]:
     """Add a vrrp_script for each condition of a vrrp_track_check, and return their names. keywords: the user's."""
     options = {key: value for key, value in keywords.items() if key not in ("name", "unit")}
     names = []
     for condition, command in _make_commands(block).items():
         name = f"{block['name']}_{condition}"
         script = {"name": name, "script": _protect_backslashes(command), "user": "root", **_SCRIPT_TIMERS, **options}
-        reading.append_block(config, "vrrp_script", script, path)
+        context.append_block(config, "vrrp_script", script, path)
         names.append(name)
     return names
 
@@ -237,10 +239,10 @@ def _make_commands(block: Block) -> dict[str, list[str]]:
         commands["unit"] = ["/bin/systemctl", "is-active", "--quiet", "--", block["unit"]]
     if "TCP_CHECK" in block:
         commands["port"] = ["/bin/bash", "-c", f": </dev/tcp/127.0.0.1/{block['TCP_CHECK']['connect_port']}"]
-    for word, scheme in (("HTTP_GET", "http"), ("SSL_GET", "https")):
-        if word in block:
-            page = str(block[word]["url"][0]["path"]).removeprefix("/")
-            commands["page"] = [*_CURL, f"{scheme}://127.0.0.1:{block[word]['connect_port']}/{page}"]
+    for keyword, scheme in (("HTTP_GET", "http"), ("SSL_GET", "https")):
+        if keyword in block:
+            page = str(block[keyword]["url"][0]["path"]).removeprefix("/")
+            commands["page"] = [*_CURL, f"{scheme}://127.0.0.1:{block[keyword]['connect_port']}/{page}"]
     return commands
 
 
@@ -250,6 +252,6 @@ def _protect_backslashes(command: list[str]) -> list[str]:
     keepalived up to 2.3.1 replaces escapes twice, and later versions once, so no spelling of a backslash suits both.
     systemd has them in the names of units, such as mnt-shop\\x2ddata.mount.
     """
-    if not any("\\" in str(word) for word in command):
+    if not any("\\" in str(argument) for argument in command):
         return command
-    return [*_RESTORE_BACKSLASHES, *(str(word).replace("\\", _BACKSLASH) for word in command)]
+    return [*_RESTORE_BACKSLASHES, *(str(argument).replace("\\", _BACKSLASH) for argument in command)]
