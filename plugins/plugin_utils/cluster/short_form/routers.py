@@ -19,12 +19,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.quoting import format_name
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.long_form import list_blocks, list_members
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
-    host_tracks,
-    keys,
-    tracking,
-    vips,
-)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import keys, tracking, vips
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Context,
     get_global_defs,
@@ -86,7 +81,7 @@ def add_routers(context: Context, config: Block, description: Block, all_vips: S
     vips_with_link_delay: list[Vip] = []
     for group in groups:
         trackers = _add_trackers(context, config, group)
-        host_tracks.check_against_vips(context, description, group.tracks, group.vips)
+        tracking.check_against_vips(context, description, group.tracks, group.vips)
         instances = _add_instances(context, config, group, trackers)
         vips_with_link_delay += [vip for vip, _instance in instances if _needs_link_delay(context, vip)]
         moving_together = [instance for vip, instance in instances if not vip.moves_alone]
@@ -274,7 +269,7 @@ def _add_sync_group(context: Context, config: Block, group: _TrackGroup, instanc
                 del instance[keyword]
     _warn_of_different_trackers(context, synced_vips)
     if not any(vip.is_balanced for vip in synced_vips):  # otherwise the directors compare their services
-        host_tracks.warn_of_silent_network(context, config, group.tracks, synced_vips)
+        tracking.warn_of_silent_network(context, config, group.tracks, synced_vips)
 
 
 def _warn_of_different_trackers(context: Context, synced_vips: Sequence[Vip]) -> None:

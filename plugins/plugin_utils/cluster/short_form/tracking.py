@@ -5,38 +5,37 @@
 
 A check that fails closed puts the host into FAULT, so no host has the VIP while all fail. A check that fails open only
 yields the VIP to a host that passes. The conditions of a vrrp_track_check are its unit and its checks such as HTTP_GET.
-`config` is the long form that is being built.
+A track with a `host_key` (`process`, `interface` or `ping`) has keywords of its own in the long form, `config`.
 """
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf import model
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping import habits
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.shorthand import CHECKS
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import track_check
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import (
-    checks,
-    fail_open,
-    host_tracks,
-    keys,
-    primaries,
-)
+from ansible_collections.lvs.cluster.plugins.module_utils.quoting import quote_value
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.networks import assume_network
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form import checks, fail_open, keys, primaries
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.reading import (
     Context,
+    get_global_defs,
     has_any,
     has_nested_key,
     is_on,
+    list_with_paths,
+    set_global_defs,
 )
-from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import (
-    ServiceType,
-    read_type,
-)
+from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.service_types import ServiceType, read_type
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.tracks import SCRIPT_KEYS, Track
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.keys import Block
+    from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster.short_form.vips import Vip
 
 _TIMERS = {"interval": 0.2, "timeout": 2, "fall": 2, "rise": 5}
 _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
@@ -44,6 +43,10 @@ _DATABASE_TIMERS = {"interval": 0.25, "timeout": 3, "fall": 2}
 _SCRIPT_TIMERS = {"interval": 1, "fall": 3, "rise": 2}
 _YIELDING = {"yield_on_failure": True, "yield_after": 3}
 """keepalived's usual script sits out a failure of 2 to 4 s. An application that hangs needs two timeouts anyway."""
+_FAIL_OPEN_WEIGHT = -100
+"""Keeps a VIP on a failing host where nothing else can. This weight reverses the order of up to ten directors."""
+_PING = ("/bin/ping", "-n", "-q", "-c", "1", "-W", "1")
+_PING_TIMERS = {"interval": 2, "fall": 3, "rise": 2}
 _CURL = ("/usr/bin/curl", "-fskg", "--noproxy", "127.0.0.1", "-o", "/dev/null")
 _BACKSLASH = "%backslash%"
 _RESTORE_BACKSLASHES = ("/bin/bash", "-c", 'printf -v b %q " "; exec "${@//"$0"/"${b% }"}"', _BACKSLASH)
@@ -59,12 +62,12 @@ def add_trackers(
     has_floating_ip: clients reach the tracked application itself on some of the VIPs.
     """
     keywords: Block = {}
-    for track, block_name in zip(tracks, host_tracks.number_names(name, len(tracks))):
+    for track, block_name in zip(tracks, _number_names(name, len(tracks))):
         if track.host_key:
-            added = host_tracks.add_tracker(context, config, track, block_name)
+            added = _add_host_tracker(context, config, track, block_name)
         else:
             completed = _complete_keys(context, track, may_yield=may_yield, has_floating_ip=has_floating_ip)
-            added = _add_tracker(context, config, track, completed, block_name)
+            added = _add_application_tracker(context, config, track, completed, block_name)
         for keyword, value in added.items():  # lists such as track_check grow
             keywords[keyword] = [*keywords.get(keyword, ()), *value] if isinstance(value, list) else value
     return keywords
@@ -123,7 +126,7 @@ def may_finish(tracks: Sequence[Track]) -> bool:
 def _choose_on_failure(context: Context, track: Track, *, may_yield: bool) -> Block:
     """Return the keywords that make a check fail open, or {} if it fails closed. Warn if that is a doubtful guess."""
     if context.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
-        return {"weight": host_tracks.FAIL_OPEN_WEIGHT} if track.fails_open else {}
+        return {"weight": _FAIL_OPEN_WEIGHT} if track.fails_open else {}
     is_guessed = track.fails_open is None and "yield_on_failure" not in track.written
     if is_guessed and (not may_yield or "weight" in track.written):
         return {}
@@ -145,7 +148,7 @@ def _find_client_port(track: Track) -> object:
     return track.written.get("port", track.type.port)
 
 
-def _add_tracker(context: Context, config: Block, track: Track, completed: Block, name: str) -> Block:
+def _add_application_tracker(context: Context, config: Block, track: Track, completed: Block, name: str) -> Block:
     """Add a vrrp_track_check for a track's conditions, and a vrrp_script for its `script`, as far as it has them.
 
     completed: the keys of the track with its defaults.
@@ -255,3 +258,122 @@ def _protect_backslashes(command: list[str]) -> list[str]:
     if not any("\\" in str(argument) for argument in command):
         return command
     return [*_RESTORE_BACKSLASHES, *(str(argument).replace("\\", _BACKSLASH) for argument in command)]
+
+
+def _add_host_tracker(context: Context, config: Block, track: Track, name: str) -> Block:
+    """Add the blocks for a tracked process, interface or ping, and return the keywords that the instances need.
+
+    name: the prefix of the blocks' names.
+    """
+    items = list_with_paths(track.written[track.host_key], f"{track.path}.{track.host_key}")
+    if track.host_key == "ping":
+        return _add_pings(context, config, items, name) if track.has_pings else {}
+    has_weight = track.has_weight(has_keepalived=context.has_keepalived)
+    weight = {"weight": track.written.get("weight", _FAIL_OPEN_WEIGHT)} if has_weight else {}
+    if track.host_key == "interface":
+        return {"track_interface": [{"name": interface, **weight} for interface, _path in items]}
+    names = _number_names(f"{name}_process", len(items))
+    for block_name, (process, path) in zip(names, items):
+        context.append_block(config, "vrrp_track_process", {"name": block_name, "process": [process], **weight}, path)
+    return {"track_process": names}
+
+
+def _number_names(name: str, count: int) -> list[str]:
+    """Return `count` names: NAME, NAME_2, NAME_3 and so on."""
+    return [name if number == 1 else f"{name}_{number}" for number in range(1, count + 1)]
+
+
+def _add_pings(context: Context, config: Block, items: Sequence[tuple[object, str]], name: str) -> Block:
+    """Add ping nodes for the agent, or weighted scripts for keepalived. Return the keywords that the instances need.
+
+    items: the addresses with their paths. The host that reaches more of them gets the VIPs, so an address that no host
+    reaches moves nothing.
+    """
+    addresses = _read_addresses(context, items)
+    paths = [path for _item, path in items]
+    if not addresses:
+        return {}
+    if not context.has_keepalived:
+        _add_ping_nodes(context, config, addresses, paths[0])
+        return {}
+    names = _number_names(f"{name}_ping", len(addresses))
+    options = {"user": "root", **_PING_TIMERS, "weight": _FAIL_OPEN_WEIGHT // len(addresses)}
+    for script_name, address, path in zip(names, addresses, paths):
+        script = {"name": script_name, "script": [*_PING, address], **options}
+        context.append_block(config, "vrrp_script", script, path)
+    return {"track_script": names}
+
+
+def _read_addresses(context: Context, items: Sequence[tuple[object, str]]) -> list[str]:
+    """Return the items that are IP addresses, and refuse the others."""
+    addresses = []
+    for item, path in items:
+        try:
+            addresses.append(str(ipaddress.ip_address(str(item))))
+        except ValueError:
+            remedy = "write the address of a host that is always on, such as a gateway, and several as a list"
+            context.refuse("bad-value", path, f"{quote_value(item)} is not a valid IP address", remedy)
+    return addresses
+
+
+def _add_ping_nodes(context: Context, config: Block, addresses: Sequence[str], path: str) -> None:
+    """Add the addresses to the user's ping nodes in global_defs."""
+    global_defs = get_global_defs(config)
+    key = "ping_node" if "ping_node" in global_defs else "ping_nodes"
+    nodes = habits.as_list(global_defs.get(key) or [])
+    new_nodes = [address for address in addresses if address not in nodes]
+    set_global_defs(config, {**global_defs, key: [*nodes, *new_nodes]})
+    context.short_paths.setdefault(f"{context.root}.global_defs.{key}", path)
+
+
+def check_against_vips(context: Context, description: Block, tracks: Sequence[Track], vips: Sequence[Vip]) -> None:
+    """Refuse or warn of a ping or an interface in `track` that cannot work for the VIPs that follow this `track`."""
+    has_units = any(vip.units for vip in vips)
+    is_track_of_one_vip = vips[0].track is not None  # it stands in an item of `vip`, not beside `vip`
+    has_peer_link = is_on(description.get("peer_link", True)) or has_nested_key(description, "peer_key")
+    for track in tracks:
+        path = f"{track.path}.{track.host_key}"
+        agent_pings = track.has_pings and not context.has_keepalived
+        if agent_pings and is_track_of_one_vip:
+            remedy = "write it in the `track` beside `vip`, or write `global_defs: {ping_nodes: [ADDRESS]}`"
+            context.refuse("bad-value", path, "the agent compares pings for all VIPs together", remedy)
+        elif agent_pings and not has_peer_link:
+            message = "the hosts compare their pings over the peer link"
+            context.refuse("bad-value", path, message, "remove `peer_link: false`")
+        elif has_units and track.host_key == "interface" and track.fails_open is None:
+            message = "every host needs this interface to get the VIP, but only the holder runs the units"
+            remedy = "remove it if it comes with those units, which are watched anyway; or add `fail_open: false`"
+            context.warn("track-fails-closed", path, message, remedy)
+
+
+def warn_of_silent_network(context: Context, config: Block, tracks: Sequence[Track], vips: Sequence[Vip]) -> None:
+    """Warn if VIPs that move together are in several networks, and the user has said nothing about pings.
+
+    If one network loses all packets, the adverts on the other keep the master.
+    """
+    has_ping_nodes = has_any(get_global_defs(config), "ping_node", "ping_nodes")
+    mentions_pings = any(track.host_key == "ping" or "PING_CHECK" in track.written for track in tracks)
+    if has_ping_nodes or mentions_pings:
+        return
+    ipv4_networks = {_guess_network(vip) for vip in vips if vip.address.version == 4}
+    ipv6_networks = {_guess_network(vip) for vip in vips if vip.address.version == 6}
+    if len(ipv4_networks) > 1 or len(ipv6_networks) > 1:
+        message = "if the master is cut off from one of these networks but keeps its carrier, it keeps all VIPs"
+        remedy = (
+            "name a host in each network that is always on: `track: {ping: [ADDRESS, ADDRESS]}`."
+            " `track: {ping: false}` ends this warning"
+        )
+        context.warn("silent-network", f"{context.root}.vip", message, remedy)
+
+
+def _guess_network(vip: Vip) -> object:
+    """Return a value that is equal for VIPs of one network: the interface, or else the network of the address.
+
+    It is a guess, because only the director knows an interface or a prefix length that the user has not written.
+    """
+    interface = vip.dev or vip.keywords.get("interface", keys.AUTO)
+    if interface != keys.AUTO:
+        return str(interface)
+    if vip.prefix == keys.AUTO:
+        return assume_network(vip.address)
+    return ipaddress.ip_network(f"{vip.address}/{vip.prefix}", strict=False)

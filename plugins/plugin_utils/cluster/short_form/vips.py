@@ -224,7 +224,7 @@ def _find_required_vips(line: object, vips: Sequence[Vip]) -> set[str]:
 
 
 def _has_address(peers: object) -> bool:
-    """Return whether unicast_peer has an IP address, which, unlike a host's or a group's name, suits only one network."""
+    """Return whether unicast_peer has an IP address. Unlike a host's name, an address suits only one network."""
     for peer in habits.as_list(peers):
         text = str(peer.get("address") if isinstance(peer, dict) else peer)
         with contextlib.suppress(ValueError):
