@@ -8,14 +8,12 @@ server or stops it.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
+from .primary_evidence import Lineage, get_position
 from .succession import Record, Standing
-
-if TYPE_CHECKING:
-    from .primary_evidence import Lineage
 
 REPLICA_REMEDY = "promote it. If it is half of a pair, write `same_data: true`"
 
@@ -28,18 +26,18 @@ class Party(NamedTuple):
     command: str = ""
 
 
-def compare_positions(one: Party, other: Party) -> str:
-    """Return a sentence with both positions that says who has more, or '' if one of them is not known."""
-    first, second = (party.lineage and party.lineage.position for party in (one, other))
-    if not first or not second:
+def _compare_positions(server: Party, other: Party) -> str:
+    """Return a sentence to append, which has both positions and says who has more; '' if either is not known."""
+    first, second = get_position(server.lineage), get_position(other.lineage)
+    if first is None or second is None:
         return ""
-    positions = f". The position of {one.name} is {first.text}, and that of {other.name} is {second.text}"
-    systems = {party.lineage.system for party in (one, other) if party.lineage and party.lineage.system}
+    positions = f". The position of {server.name} is {first.text}, and that of {other.name} is {second.text}"
+    systems = {party.lineage.system for party in (server, other) if party.lineage and party.lineage.system}
     if len(systems) > 1:
         return f"{positions}, in another database system"
     if first.total == second.total:
         return f"{positions}, so they have equally much"
-    richer = one if first.total > second.total else other
+    richer = server if first.total > second.total else other
     return f"{positions}, so {richer.name} has more, by {abs(first.total - second.total):,} {first.unit}"
 
 
@@ -50,13 +48,13 @@ def report_rival(subject: str, rival: Party, primary: Party) -> Finding:
         f"keep the data of both until you know which is right. To send the clients to {rival.name}, {rival.command}."
         " The problem ends when one is a replica of the other"
     )
-    return make_finding("two-primaries", subject, cause + compare_positions(rival, primary), remedy)
+    return make_finding("two-primaries", subject, cause + _compare_positions(rival, primary), remedy)
 
 
 def report_vacancy(subject: str, claimant: Party, standing: Standing, record: Record) -> Finding:
     """Report that clients are refused although a server accepts writes."""
     fault = "may be a replica of a server that the file prefers" if standing.may_serve else standing.value
-    positions = compare_positions(claimant, Party("the last primary", record.lineage))
+    positions = _compare_positions(claimant, Party("the last primary", record.lineage))
     step = REPLICA_REMEDY if standing is Standing.REPLICA else claimant.command
     remedy = f"if {claimant.name} has the right data, {step}. Otherwise start or promote a server that has it"
     cause = f"{subject}: {claimant.name} accepts writes, but {fault}{positions}"
@@ -76,7 +74,7 @@ def report_untold(subject: str, server: Party) -> Finding:
 
 def report_lag(subject: str, replica: Party, record: Record) -> Finding:
     """Report a replica that does not keep up."""
-    positions = compare_positions(replica, Party("the primary", record.lineage))
+    positions = _compare_positions(replica, Party("the primary", record.lineage))
     cause = f"{subject}: {replica.name} does not keep up, so there can be no failover to it without a loss{positions}"
     return make_finding("replica-behind", subject, cause)
 

@@ -44,13 +44,13 @@ class Position(NamedTuple):
         return self.total if self.commits is None else self.commits
 
     def is_upgrade_of(self, other: Position) -> bool:
-        """Return whether pg_upgrade has carried on the log and the transaction IDs. After initdb, both begin again."""
+        """Return whether pg_upgrade has made this from the other's data. After initdb, log and IDs would begin anew."""
         return self.version > other.version > 0 and self.total > other.total and self.writes >= other.writes
 
     def count_missing(self, *held: Position | None) -> int:
-        """Return how much of this position is in none of the held ones."""
-        have = _take_highest(pair for one in held if one is not None for pair in one.counters)
-        return sum(max(0, count - have.get(stream, 0)) for stream, count in self.counters)
+        """Return how many bytes or transactions of this position are in none of the `held` positions."""
+        highest = _take_highest(counter for position in held if position is not None for counter in position.counters)
+        return sum(max(0, count - highest.get(stream, 0)) for stream, count in self.counters)
 
 
 def make_position(counters: Iterable[tuple[str, int]], unit: str, text: str) -> Position:
@@ -60,7 +60,7 @@ def make_position(counters: Iterable[tuple[str, int]], unit: str, text: str) -> 
 
 
 def _take_highest(counters: Iterable[tuple[str, int]]) -> dict[str, int]:
-    return dict(sorted(counters))
+    return dict(sorted(counters))  # the last count of a stream wins
 
 
 def has_more(position: Position | None, other: Position | None) -> bool:
@@ -70,9 +70,10 @@ def has_more(position: Position | None, other: Position | None) -> bool:
 
 def has_more_writes(position: Position | None, other: Position | None) -> bool:
     """Return whether both are known and count alike, and the first has had more writes."""
-    if position is None or other is None or (position.commits is None) is not (other.commits is None):
+    if position is None or other is None:
         return False
-    return position.writes > other.writes
+    count_alike = (position.commits is None) == (other.commits is None)
+    return count_alike and position.writes > other.writes
 
 
 class Lineage(NamedTuple):
@@ -103,6 +104,16 @@ class Lineage(NamedTuple):
     is_unlogged: bool = False
     """Its own writes may not advance its position: MySQL has no binary log, or Redis no replication backlog."""
 
+    @property
+    def is_redis(self) -> bool:
+        """Whether it is that of a primary of Redis. No other has a parent."""
+        return self.parent is not None
+
+    @property
+    def was_never_replica(self) -> bool:
+        """Whether Redis says that its process has not been a replica, and so cannot have been promoted."""
+        return self.parent == ""
+
     def replicates_from(self, other: Lineage | None) -> bool:
         """Return whether the other server is one of its sources."""
         return other is not None and other.name in self.sources
@@ -112,25 +123,43 @@ class Lineage(NamedTuple):
         if other is None:
             return False
         is_child = bool(self.parent) and self.parent == other.name
-        return is_child or (self.system == other.system and self.timeline > other.timeline)
+        has_later_timeline = self.system == other.system and self.timeline > other.timeline
+        return is_child or has_later_timeline
 
     def count_missing(self, position: Position | None, owner: Lineage | None) -> int:
-        """Return how much this server lacks of a position that another one had; 0 if either tells none.
+        """Return how much this server lacks of a position that the server `owner` had; 0 if a position is unknown.
 
-        PostgreSQL counts on after a fork, so on another timeline only what it has inherited is the owner's. Redis
-        also forgets its name while it runs, after an hour without replicas, and then keeps only its offset.
+        PostgreSQL counts on after a fork, so a later timeline shares only its inherited part with the owner.
+        Redis forgets its name while it runs, after an hour without replicas, and then keeps only its offset.
         """
         if position is None or self.position is None or self.position.is_upgrade_of(position):
             return 0
-        has_only_offset = self.parent == "" and self.inherited is None
+        has_only_offset = self.was_never_replica and self.inherited is None
         if has_only_offset:
             return 0 if self.is_durable else max(0, position.total - self.position.total)
         has_forked = owner is not None and self.timeline > owner.timeline and self.inherited is not None
-        return position.count_missing(self.inherited, None if has_forked else self.position)
+        if has_forked:
+            return position.count_missing(self.inherited)
+        return position.count_missing(self.inherited, self.position)
+
+
+def get_position(lineage: Lineage | None) -> Position | None:
+    """Return the position in a lineage, if there is a lineage."""
+    return None if lineage is None else lineage.position
+
+
+def stamp_writes(lineage: Lineage | None) -> tuple[str, int] | None:
+    """Return a value that changes with each write to a server, or None if writes leave no trace.
+
+    It has the name, because Redis may stop counting when it forgets that. In a pair, the writes of both halves count.
+    """
+    if lineage is None or lineage.position is None or lineage.is_unlogged:
+        return None
+    return lineage.name, lineage.position.writes
 
 
 class Role(enum.IntEnum):
-    """A server has the highest value among its checks."""
+    """What a check says of whether its server is the primary. Of several checks, the highest value counts."""
 
     CLAIMS = 0
     """It passes, and so says that it is the primary."""
@@ -183,4 +212,5 @@ def has_caught_up(lineage: Lineage | None, *, says_replica: bool) -> bool:
     """Return whether a stale server has become a replica. MySQL's read_only alone does not make it one."""
     if lineage is None:
         return says_replica
-    return bool(lineage.sources) and not (lineage.is_connecting and lineage.position is None)
+    may_have_got_nothing = lineage.is_connecting and lineage.position is None
+    return bool(lineage.sources) and not may_have_got_nothing

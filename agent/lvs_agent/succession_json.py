@@ -28,32 +28,34 @@ def dump_record(record: Record) -> dict[str, Any]:
 def load_record(document: Any) -> Record:
     """Reverse `dump_record`, and ignore the keys of later versions. Raises TypeError, ValueError, LookupError."""
     return Record(
-        str(document["primary"]),
-        int(document["term"]),
-        _load_lineage(document["lineage"]),
-        _load_lineage(document["former"]),
-        frozenset(map(str, document["stale"])),
-        frozenset(str(document["rejected"]).split()),
-        _load_position(document.get("settled")),
-        int(document.get("copies", 0)),
-        int(document.get("missing", 0)),
-        bool(document.get("is_unused")),
-        bool(document.get("misses_server")),
+        primary=str(document["primary"]),
+        term=int(document["term"]),
+        lineage=_load_lineage(document["lineage"]),
+        former=_load_lineage(document["former"]),
+        stale=frozenset(map(str, document["stale"])),
+        rejected=frozenset(str(document["rejected"]).split()),
+        settled=_load_position(document.get("settled")),
+        copies=int(document.get("copies", 0)),
+        missing=int(document.get("missing", 0)),
+        is_unused=bool(document.get("is_unused")),
+        misses_server=bool(document.get("misses_server")),
     )
 
 
 def dump_report(report: HostReport) -> dict[str, Any]:
     """Return a host's report as JSON's values."""
-    witness = report.witness and {**report.witness._asdict(), "lineage": _dump_lineage(report.witness.lineage)}
+    witness = None
+    if report.witness is not None:
+        witness = {**report.witness._asdict(), "lineage": _dump_lineage(report.witness.lineage)}
     return {**report._asdict(), "record": dump_record(report.record), "witness": witness}
 
 
 def load_report(document: Any) -> HostReport:
     """Reverse `dump_report`. It raises what `load_record` does."""
-    witness = None
-    if (row := document["witness"]) is not None:
-        signs = {key: bool(row[key]) for key in ("claims", "is_equal", "is_promoted", "is_unasked")}
-        witness = Witness(lineage=_load_lineage(row["lineage"]), is_read_only=bool(row.get("is_read_only")), **signs)
+    row, witness = document["witness"], None
+    if row is not None:
+        flags = {key: bool(row[key]) for key in ("claims", "is_equal", "is_promoted", "is_unasked")}
+        witness = Witness(lineage=_load_lineage(row["lineage"]), is_read_only=bool(row.get("is_read_only")), **flags)
     has_peer, has_lagged = bool(document["has_peer"]), bool(document.get("has_lagged"))
     return HostReport(load_record(document["record"]), witness, has_peer, has_lagged)
 
@@ -69,19 +71,19 @@ def _load_lineage(document: Any) -> Lineage | None:
     if document is None:
         return None
     return Lineage(
-        str(document["name"]),
-        tuple(map(str, document["sources"])),
-        bool(document["is_stopped"]),
-        bool(document["hides_sources"]),
-        None if document["parent"] is None else str(document["parent"]),
-        str(document["system"]),
-        int(document["timeline"]),
-        _load_position(document.get("position")),
-        _load_position(document.get("inherited")),
-        bool(document.get("is_connecting")),
-        str(document.get("grant", "")),
-        bool(document.get("is_durable")),
-        bool(document.get("is_unlogged")),
+        name=str(document["name"]),
+        sources=tuple(map(str, document["sources"])),
+        is_stopped=bool(document["is_stopped"]),
+        hides_sources=bool(document["hides_sources"]),
+        parent=None if document["parent"] is None else str(document["parent"]),
+        system=str(document["system"]),
+        timeline=int(document["timeline"]),
+        position=_load_position(document.get("position")),
+        inherited=_load_position(document.get("inherited")),
+        is_connecting=bool(document.get("is_connecting")),
+        grant=str(document.get("grant", "")),
+        is_durable=bool(document.get("is_durable")),
+        is_unlogged=bool(document.get("is_unlogged")),
     )
 
 
@@ -93,5 +95,6 @@ def _load_position(document: Any) -> Position | None:
     if document is None:
         return None
     counters = ((str(stream), int(count)) for stream, count in dict(document["counters"]).items())
-    position, commits = make_position(counters, str(document["unit"]), str(document["text"])), document.get("commits")
+    position = make_position(counters, str(document["unit"]), str(document["text"]))
+    commits = document.get("commits")
     return position._replace(commits=None if commits is None else int(commits), version=int(document.get("version", 0)))

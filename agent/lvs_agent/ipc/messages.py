@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from ..control.recent import Entry
     from ..peers.ability import Health, Masters, Reach
     from ..peers.relay import Relay
-    from ..pool.primary import Opinion
+    from ..primary_conflicts import Opinion
     from ..primary_evidence import TrackedRole
     from ..succession import HostReport, Record
     from ..vrrp.fitness import Fitness, Symptom

@@ -38,9 +38,10 @@ class PrimariesFile:
             self._store()
 
     def keep(self, message: messages.OwnPrimaries | messages.TrackedPrimaries) -> None:
-        """Replace the records of the process that has sent this message."""
-        before, (own, tracked) = _dump_facts(self.facts), self.facts
-        self.facts = (message, tracked) if isinstance(message, messages.OwnPrimaries) else (own, message)
+        """Replace the records of the process that has sent this message. Write now, unless only positions differ."""
+        before = _dump_facts(self.facts)
+        services, instances = self.facts
+        self.facts = (message, instances) if isinstance(message, messages.OwnPrimaries) else (services, message)
         after = _dump_facts(self.facts)
         self._is_outdated |= after != before
         if _omit_positions(after) != _omit_positions(before):
@@ -65,14 +66,16 @@ class PrimariesFile:
 
 
 def _dump_facts(facts: Facts) -> dict[str, dict[str, Any]]:
-    """What a database has told is not stored, because it has to be asked again after a start."""
+    """Return the file's content. It omits the witnesses, because a database has to be asked again after a start."""
+    services, instances = facts
     return {
-        "services": {name: dump_record(record) for name, record in facts[0].records.items()},
-        "instances": {name: dump_report(report._replace(witness=None)) for name, report in facts[1].reports.items()},
+        "services": {name: dump_record(record) for name, record in services.records.items()},
+        "instances": {name: dump_report(report._replace(witness=None)) for name, report in instances.reports.items()},
     }
 
 
 def _omit_positions(value: Any) -> Any:
+    """Return a part of the file's content without the positions, at any depth."""
     if not isinstance(value, dict):
         return value
     return {key: _omit_positions(part) for key, part in value.items() if key not in _POSITION_KEYS}

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ..ipc import messages
-from ..pool.primary import Opinion
+from ..primary_conflicts import Opinion
 from ..succession import Record
 from . import wire
 
@@ -26,45 +26,52 @@ class PrimaryExchange:
     def __init__(self, loop: Loop, cluster: Cluster, streams: Streams, send: messages.Send) -> None:
         self._loop, self._cluster, self._streams, self._send = loop, cluster, streams, send
         self._pass_on, streams.on_message = streams.on_message, self._on_message
-        self._own, self._tracked = messages.OwnPrimaries({}), messages.TrackedPrimaries({})
+        self._services, self._instances = messages.OwnPrimaries({}), messages.TrackedPrimaries({})
 
     @property
-    def _has_news(self) -> bool:
-        return bool(self._own.primaries or self._own.records or self._tracked.reports)
+    def _has_elections(self) -> bool:
+        return bool(self._services.primaries or self._services.records or self._instances.reports)
 
     def on_own(self, message: messages.OwnPrimaries) -> None:
         """Take the checker's elections."""
-        self._own = message
+        self._services = message
         self._repeat(self._loop.now())
 
     def on_tracked(self, message: messages.TrackedPrimaries) -> None:
         """Take what the VRRP process has found."""
-        self._tracked = message
+        self._instances = message
         self._repeat(self._loop.now())
 
     def _repeat(self, _now: float) -> None:
+        """Send this director's elections to all linked directors, now and every INTERVAL while it has any."""
         for peer in self._cluster.peers:
             if (stream := self._streams.find_stream(peer)) is not None and stream.proved:
-                stream.send(self._encode_own())
-        self._loop.wake(self, self._loop.next_round(INTERVAL) if self._has_news else None, self._repeat)
+                stream.send(self._encode_elections())
+        self._loop.wake(self, self._loop.next_round(INTERVAL) if self._has_elections else None, self._repeat)
 
-    def _encode_own(self) -> bytes:
+    def _encode_elections(self) -> bytes:
         now = self._loop.now()
-        primaries = {name: (server, now - since) for name, (server, since) in self._own.primaries.items()}
-        return wire.encode(wire.Primaries(primaries, self._own.records, self._tracked.reports))
+        primaries = {name: (server, now - since) for name, (server, since) in self._services.primaries.items()}
+        return wire.encode(wire.Primaries(primaries, self._services.records, self._instances.reports))
 
     def _on_message(self, peer: str, stream: Stream, message: wire.Message) -> None:
+        """Give a peer's elections to the parent, or pass any other message on. Respond if the peer cannot wait."""
         if isinstance(message, wire.Primaries):
-            is_master = self._cluster.peers[peer].state.master
-            opinions = {name: Opinion(record, None, is_master) for name, record in message.records.items()}
-            for name, (server, tenure) in message.primaries.items():
-                record = message.records.get(name, Record(server))
-                opinions[name] = Opinion(record, tenure if record.primary == server else None, is_master)
+            opinions = _read_opinions(message, is_master=self._cluster.peers[peer].state.master)
             self._send(messages.PeerPrimaries(peer, opinions, message.reports))
-            if (opinions or message.reports) and not self._has_news:  # silence would look like a partition
-                stream.send(self._encode_own())
+            if (opinions or message.reports) and not self._has_elections:  # silence would look like a partition
+                stream.send(self._encode_elections())
             return
         self._pass_on(peer, stream, message)
         # A returning director may take over within less than INTERVAL, and must not do so with another primary.
-        if isinstance(message, wire.Report) and message.state.returning and self._has_news:
-            stream.send(self._encode_own())
+        if isinstance(message, wire.Report) and message.state.returning and self._has_elections:
+            stream.send(self._encode_elections())
+
+
+def _read_opinions(message: wire.Primaries, *, is_master: bool) -> dict[str, Opinion]:
+    """Return the sender's opinion for each service. It has a tenure only if the recorded primary has the clients."""
+    opinions = {service: Opinion(record, None, is_master) for service, record in message.records.items()}
+    for service, (server, tenure) in message.primaries.items():
+        record = message.records.get(service, Record(server))
+        opinions[service] = Opinion(record, tenure if record.primary == server else None, is_master)
+    return opinions

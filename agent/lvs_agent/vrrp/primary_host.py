@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
-from .. import succession
+from .. import primary_conflicts, succession
 from ..primary_evidence import Position, Role, TrackedRole, has_caught_up
 from ..succession import LAG_TIME, MISSING_TIME, PROMOTION_TIME, HostReport, Mark, Record, Standing, Witness
 from .reasons import Reason
@@ -39,7 +39,7 @@ class Host(NamedTuple):
     witness: Witness | None = None
     is_replica: bool = False
     since: float = 0.0
-    """When it began to claim the role as no master."""
+    """When its database began to pass while this host is not master."""
     served_at: float = -math.inf
     """When it was last master, or this process has started."""
     is_rival: bool = False
@@ -64,7 +64,7 @@ class Host(NamedTuple):
         if self.record.primary != HERE:
             return None
         has_deposed = bool(self.predecessor) and not self.record.is_of_pair
-        has_written = succession.has_written_since(self.record, self.alone_since)
+        has_written = primary_conflicts.has_written_since(self.record, self.alone_since)
         return choose_precedence(self.record, has_deposed=has_deposed, has_written=has_written)
 
     @property
@@ -94,7 +94,7 @@ class View(NamedTuple):
 
 
 def choose_precedence(record: Record, *, has_deposed: bool, has_written: bool) -> Reason | None:
-    """Return the reason that ranks a master when a partition heals. VRRP decides then, before any report arrives.
+    """Return the reason that raises a master's priority when a partition heals, where VRRP decides before any report.
 
     has_deposed: the other master has not heard of this election. has_written: since a director was last heard.
     Both halves of a pair are elected in a partition, but only one gets writes.
@@ -127,16 +127,18 @@ def follow(before: Host, view: View, now: float) -> Host:
     host = _follow_peers(host, view, now)
     record, role = host.record, view.role
     standing = _judge(record, witness, view) if witness.claims else None
-    has_lasted = view.master_heard_at >= host.since + RIVALRY_TIME
+    has_passed_beside_master = view.master_heard_at >= host.since + RIVALRY_TIME
     kept_up_at = min(host.kept_up_at, now) if succession.is_lagging(record, role.lineage) else now
     host = host._replace(
         standing=standing,
-        is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_lasted,
+        is_rival=standing is not None and standing.is_rival and not role.is_read_only and has_passed_beside_master,
         kept_up_at=kept_up_at,
         has_lagged=record.primary != HERE and now > kept_up_at + LAG_TIME,
     )
-    is_latest = bool(view.reports) and all(one.record.term < record.term for one in view.reports.values())
-    if has_caught_up(role.lineage, says_replica=host.is_replica) or (record.primary == HERE and is_latest):
+
+    # Note for later elections whether this database is stale.
+    has_latest_term = bool(view.reports) and all(report.record.term < record.term for report in view.reports.values())
+    if has_caught_up(role.lineage, says_replica=host.is_replica) or (record.primary == HERE and has_latest_term):
         record = record._replace(stale=frozenset())
     elif _has_missed_writes(host, witness, view.master_heard_at):
         record = succession.mark_stale(record, HERE, role.lineage)
@@ -146,40 +148,42 @@ def follow(before: Host, view: View, now: float) -> Host:
 
 
 def _follow_database(before: Host, view: View, now: float) -> tuple[Host, Witness]:
-    """Return the state with what this host's database has just told its check, and that witness."""
-    role, last = view.role, before.witness or Witness(claims=False)
+    """Return the state with what this host's database has just told its check, and the same as a witness."""
+    role, last_witness = view.role, before.witness or Witness(claims=False)
     claims = role.role is Role.CLAIMS
     is_replica = role.says_replica or bool(role.lineage and role.lineage.sources)
-    is_same_claim = claims and last.claims and before.is_replica is is_replica
+    is_same_claim = claims and last_witness.claims and before.is_replica == is_replica
     since = before.since if is_same_claim and not view.is_master else now
     served_at = now if view.is_master else before.served_at
-    has_turned = claims and not is_replica and (before.is_replica or last.is_promoted)
+    has_turned_primary = claims and not is_replica and (before.is_replica or last_witness.is_promoted)
     witness = Witness(
         claims,
         role.lineage,
         role.is_equal,
-        is_promoted=has_turned and view.master_heard_at < since + PROMOTION_TIME,
+        is_promoted=has_turned_primary and view.master_heard_at < since + PROMOTION_TIME,
         is_unasked=role.role is Role.NOT_ASKED,
         was_away=since > served_at + role.timeout,
         is_read_only=role.is_read_only,
-        has_stayed=last.lineage is not None and before.standing is Standing.PRIMARY,
+        has_stayed=last_witness.lineage is not None and before.standing is Standing.PRIMARY,
     )
     return before._replace(witness=witness, is_replica=is_replica, since=since, served_at=served_at), witness
 
 
 def _follow_peers(before: Host, view: View, now: float) -> Host:
     """Return the state with the elections that the other hosts know, and with which of those hosts are heard."""
-    missed_at = dict.fromkeys(view.peers, now) | {name: before.missed_at.get(name, now) for name in view.reports}
+    missed_at = dict.fromkeys(view.peers, now)
+    missed_at.update({name: before.missed_at.get(name, now) for name in view.reports})
     returned = [name for name in view.reports if now < missed_at[name] + RIVALRY_TIME]
-    record = _learn_of_successor(_void_elections(before.record, view, returned), view)
-    hears_any, hears_all = bool(view.reports), missed_at.keys() == view.reports.keys()
+    record = _void_unused_elections(before.record, view, returned)
+    record = _learn_of_successor(record, view)
+    hears_any, hears_all = bool(view.reports), all(name in view.reports for name in view.peers)
     may_be_outdated = before.may_be_outdated and view.is_linked and not hears_any and not view.is_master
     remembers_peer = before.has_peer and (may_be_outdated or now < before.reported_at + PEER_MEMORY)
     return before._replace(
         record=record,
         predecessor=_find_predecessor(before.predecessor, record, view),
         missed_at=missed_at,
-        alone_since=None if hears_all else before.alone_since or record.position,
+        alone_since=None if hears_all else (before.alone_since or record.position),
         may_be_outdated=may_be_outdated,
         has_peer=hears_any or remembers_peer,
         reported_at=now if hears_any else before.reported_at,
@@ -187,9 +191,9 @@ def _follow_peers(before: Host, view: View, now: float) -> Host:
 
 
 def confirm(host: Host, view: View, now: float, *, is_chosen: bool = False) -> Host:
-    """Return the state of a master, which is the primary if it passes. is_chosen: by an operator's takeover.
+    """Return the state of a master, with its database recorded as the primary. is_chosen: by an operator's takeover.
 
-    The nodes of a cluster and read-only servers need no record.
+    A database that fails is not recorded. Nor is the node of a cluster, or a read-only stand-in for the last primary.
     """
     witness = host.witness or Witness(claims=False)
     is_stand_in = witness.is_read_only and bool(host.record.primary)
@@ -205,25 +209,25 @@ def confirm(host: Host, view: View, now: float, *, is_chosen: bool = False) -> H
     return host._replace(record=record, witness=witness._replace(is_promoted=False), marks=marks, elected_at=elected_at)
 
 
-def _judge(record: Record, own: Witness, view: View) -> Standing:
-    """Return this host's standing. Each host knows only of itself whether it is stale, and tells the others.
+def _judge(record: Record, local: Witness, view: View) -> Standing:
+    """Return the standing of this host's database.
 
-    So a host that has not heard of the last election is taken for stale until it has. Without the primary's report,
-    its adverts show that it works.
+    Each host knows only of itself whether it is stale, and tells the others. So a host that has not heard of the last
+    election is taken for stale until it has. Without the primary's report, its adverts show that it works.
     """
-    witnesses = _list_witnesses(record, own, view.reports)
+    witnesses = _list_witnesses(record, local, view.reports)
     if view.hears_master:
         witnesses.setdefault(ELSEWHERE, Witness(claims=True))
     for name, report in view.reports.items():
         lineage = None if report.witness is None else report.witness.lineage
-        is_rejected = lineage is not None and report.record.has_rejected(HERE, lineage)
-        if is_rejected or report.record.term < record.term:
+        calls_itself_stale = lineage is not None and report.record.has_rejected(HERE, lineage)
+        if calls_itself_stale or report.record.term < record.term:
             record = succession.mark_stale(record, _name_host(name), lineage)
     return succession.judge(record, HERE, witnesses)
 
 
 def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
-    """Return whether the primary has worked on while this host's database got none of its writes."""
+    """Return whether the primary has worked on, until `worked_at`, while this database got none of its writes."""
     if host.standing is Standing.BEHIND:
         return worked_at > host.since + NOTICE_TIME
     is_cut_off = host.is_replica and worked_at > host.kept_up_at + RIVALRY_TIME
@@ -233,26 +237,29 @@ def _has_missed_writes(host: Host, witness: Witness, worked_at: float) -> bool:
 
 def _find_predecessor(before: str, record: Record, view: View) -> str:
     """Return the linked host that last called itself the primary, or "" once it knows of this host's election."""
-    reports, known = view.reports, before if before in view.peers else ""
+    reports = view.reports
+    remembered = before if before in view.peers else ""
     if record.primary != HERE:
-        return next((name for name, one in reports.items() if _is_primary(one, record)), known)
-    unused = (name for name, one in reports.items() if one.record.primary == HERE and one.record.is_unused)
-    name = next(unused, known)
-    has_learnt = name in reports and reports[name].record.term >= record.term
-    return "" if has_learnt else name
+        return next((name for name, report in reports.items() if _is_from_primary(report, record)), remembered)
+    unused = (name for name, report in reports.items() if report.record.primary == HERE and report.record.is_unused)
+    predecessor = next(unused, remembered)
+    knows_election = predecessor in reports and reports[predecessor].record.term >= record.term
+    return "" if knows_election else predecessor
 
 
-def _void_elections(record: Record, view: View, returned: list[str]) -> Record:
-    """Return the record of a master whose term has passed those that it voids, so that all hosts learn of that.
+def _void_unused_elections(record: Record, view: View, returned: list[str]) -> Record:
+    """Return a working master's record, with a term above each later election that has got no writes.
 
-    returned: the hosts that were cut off until now. Any other that is the primary has got the VIPs from this one. But a
-    third host may hear of an election first, and pass it on.
+    All hosts then learn that those elections are void. returned: the hosts that were cut off until now.
     """
     takes_writes = view.is_master and view.role.role is Role.CLAIMS and not view.role.is_read_only
     if record.primary != HERE or not takes_writes:
         return record
-    for other in (one.record for name, one in view.reports.items() if name in returned or one.record.primary != HERE):
-        if succession.voids(record, other) and other.lineage is not None:
+    for name, report in view.reports.items():
+        other = report.record
+        # A primary that was not cut off has got the VIPs from this host. But a third host may pass an election on.
+        is_handover = other.primary == HERE and name not in returned
+        if not is_handover and primary_conflicts.voids(record, other) and other.lineage is not None:
             record = record._replace(term=other.term + 1, rejected=record.rejected | {other.lineage.name})
     return record
 
@@ -260,36 +267,40 @@ def _void_elections(record: Record, view: View, returned: list[str]) -> Record:
 def _learn_of_successor(record: Record, view: View) -> Record:
     """Return the record by the latest election that another host knows, or by the adverts of a master.
 
-    A primary that still passes does not believe the adverts alone: after a partition, VRRP may prefer the stale one.
+    A primary that still passes does not believe the adverts alone: after a partition, VRRP may prefer the stale host.
     """
     was_primary = record.primary == HERE
     stale = frozenset([HERE]) if was_primary else record.stale
-    told = (one.record for one in view.reports.values())
-    latest = max(told, key=lambda one: (one.term, one.primary == HERE), default=Record())
-    is_update = latest.term == record.term and latest.primary == HERE and not was_primary
-    if latest.term > record.term or is_update:
-        rejected = latest.rejected | record.rejected if stale and is_update else latest.rejected
+    reported = [report.record for report in view.reports.values()]
+    # Within a term, the primary's own record is the most recent.
+    latest = max(reported, key=lambda other: (other.term, other.primary == HERE), default=Record())
+    if latest.term > record.term:
+        return latest._replace(primary=ELSEWHERE, stale=stale)
+    if latest.term == record.term and latest.primary == HERE and not was_primary:
+        rejected = (latest.rejected | record.rejected) if stale else latest.rejected
         return latest._replace(primary=ELSEWHERE, stale=stale, rejected=rejected)
-    if view.hears_master and not (was_primary and view.role.role is Role.CLAIMS):
+    is_passing_primary = was_primary and view.role.role is Role.CLAIMS
+    if view.hears_master and not is_passing_primary:
         return record._replace(primary=ELSEWHERE, stale=stale)
     return record
 
 
-def _list_witnesses(record: Record, own: Witness, reports: Mapping[str, HostReport]) -> dict[str, Witness]:
+def _list_witnesses(record: Record, local: Witness, reports: Mapping[str, HostReport]) -> dict[str, Witness]:
     """Return the databases of all hosts, under the names that this host's record has for them."""
-    witnesses = {HERE: own}
+    witnesses = {HERE: local}
     for name, report in reports.items():
         if report.witness is not None:
-            witnesses[ELSEWHERE if _is_primary(report, record) else _name_host(name)] = report.witness
+            witnesses[ELSEWHERE if _is_from_primary(report, record) else _name_host(name)] = report.witness
     return witnesses
 
 
-def _is_primary(report: HostReport, record: Record) -> bool:
-    """Return whether the sender of a report is the primary of this record's term."""
+def _is_from_primary(report: HostReport, record: Record) -> bool:
+    """Return whether the sender of a report is the primary of this record's term. In a report, HERE is its sender."""
     return report.record.primary == HERE and report.record.term == record.term
 
 
 def _name_host(name: str) -> str:
+    """Return a linked host's name as a witness, which cannot collide with HERE or ELSEWHERE."""
     return f"host {name}"
 
 
@@ -300,4 +311,5 @@ def _needs_confirmation(record: Record, standing: Standing, role: TrackedRole) -
     """
     if role.lineage is None or role.lineage.sources or role.is_equal:
         return False
-    return standing is Standing.PRIMARY or (not record.primary and role.lineage.hides_sources)
+    may_be_hidden_replica = not record.primary and role.lineage.hides_sources
+    return standing is Standing.PRIMARY or may_be_hidden_replica

@@ -9,7 +9,7 @@ VRRP and of the peer link, and are twenty times as fast.
 import contextlib
 import math
 
-from lvs_agent import succession
+from lvs_agent import primary_conflicts, succession
 from lvs_agent.pool import primary
 from lvs_agent.primary_evidence import Role, TrackedRole, classify_failure
 from lvs_agent.vrrp import primary_host
@@ -127,21 +127,21 @@ class Service(Elections):
         node.masters = {
             index: told.record
             for index, (told, _at) in node.heard.items()
-            if succession.is_of_master(told.record, node.masters.get(index), is_master=told.is_master)
+            if primary_conflicts.is_of_master(told.record, node.masters.get(index), is_master=told.is_master)
         }
         record = node.state.record
         heard = self.list_heard(node)
-        is_split = succession.may_be_split(record, [index in heard for index in self.list_peers(node)])
-        has_voided = any(succession.voids(record, one.record) for one in heard.values())
+        is_split = primary_conflicts.may_be_split(record, [index in heard for index in self.list_peers(node)])
+        has_voided = any(primary_conflicts.voids(record, one.record) for one in heard.values())
         node.alone_since = (node.alone_since or record.position) if is_split else None
         precedence = primary_host.choose_precedence(
             record,
             has_deposed=has_voided
             or any(
-                succession.has_deposed(record, one) or succession.has_outrun(record, one)
+                primary_conflicts.has_deposed(record, one) or primary_conflicts.has_outrun(record, one)
                 for one in node.masters.values()
             ),
-            has_written=succession.has_written_since(record, node.alone_since),
+            has_written=primary_conflicts.has_written_since(record, node.alone_since),
         )
         return node.find_raise(precedence)
 
@@ -155,7 +155,7 @@ class Service(Elections):
     def report(self, node):
         election = node.state
         tenure = self.world.now - election.since if election.primary else None
-        return primary.Opinion(election.record, tenure, node.is_master)
+        return primary_conflicts.Opinion(election.record, tenure, node.is_master)
 
     def follow(self, index, node, chosen=""):
         now, sightings = self.world.now, {}
@@ -168,7 +168,7 @@ class Service(Elections):
                 lineage=outcome.lineage,
                 says_replica=not outcome.ok and outcome.lineage is not None,
             )
-        told = primary.choose_opinion(self.report(node), list(self.list_heard(node).values()))
+        told = primary_conflicts.choose_opinion(self.report(node), list(self.list_heard(node).values()))
         node.state = primary.elect(node.state, sightings, TIMEOUT, now, told, chosen)
         self.store(node, node.state.record, node.state.record)
 

@@ -45,23 +45,24 @@ class RedisCheck(TlsCheck):
 
 
 def _quote(word: str) -> bytes:
+    """Return an argument of an inline command, with every byte escaped."""
     return b'"%s"' % b"".join(b"\\x%02x" % octet for octet in octets(word))
 
 
 class _Session(Conversation):
-    __slots__ = ("_buffer", "_fields", "_is_last", "_is_logging_in", "_login", "_password")
+    __slots__ = ("_buffer", "_first_fields", "_is_last", "_is_logging_in", "_login", "_password")
     END_KIND = FailureKind.REFUSED
 
     def __init__(self, login: str | None, password: str | None, *, is_last: bool) -> None:
         self._login, self._password, self._is_last = login, password, is_last
         self._is_logging_in = login is not None or password is not None
         self._buffer = b""
-        self._fields: dict[str, str] = {}
+        self._first_fields: dict[str, str] = {}
         """Those of the first response, while a second one is awaited."""
 
     @property
     def stays_open(self) -> bool:
-        """Redis needs no farewell."""
+        """Whether the connection is kept for the next attempt. Redis needs no QUIT."""
         return not self._is_last
 
     def ask_again(self, *, is_last: bool) -> bytes:
@@ -79,24 +80,29 @@ class _Session(Conversation):
     def received(self, data: bytes) -> Step:
         """Handle part of a reply."""
         self._buffer += data
-        line, end, rest = self._buffer.partition(b"\r\n")
+        header, line_end, body = self._buffer.partition(b"\r\n")
         if len(self._buffer) > MAX_REPLY_SIZE:
             return b"", Outcome(False, "the reply is too long")
-        if not end:
+        if not line_end:
             return b"", None
-        if self._is_logging_in and line == b"+OK":
-            self._is_logging_in, self._buffer = False, rest
+        if self._is_logging_in and header == b"+OK":
+            self._is_logging_in, self._buffer = False, body
             return _QUESTION, None
-        if self._is_logging_in or not re.fullmatch(rb"\$\d{1,9}", line):
-            return b"", self._explain(line)
-        if len(rest) < int(line[1:]) + len(end):
+        bulk_string = re.fullmatch(rb"\$(?P<length>\d{1,9})", header)
+        if self._is_logging_in or bulk_string is None:
+            return b"", self._explain(header)
+        if len(body) < int(bulk_string["length"]) + len(line_end):
             return b"", None
-        first, self._fields, self._buffer = self._fields, {}, b""
-        fields = {**first, **dict(_FIELD.findall(rest.decode("latin-1")))}
-        if not first and _may_be_promoted(fields):
-            self._fields = fields
+        self._buffer = b""
+        return self._take_info(dict(_FIELD.findall(body.decode("latin-1"))))
+
+    def _take_info(self, fields: dict[str, str]) -> Step:
+        """Judge the role by a whole reply to INFO, or first ask for the commands that may show a promotion."""
+        if not self._first_fields and _may_hide_promotion(fields):
+            self._first_fields = fields
             return _COMMANDS_QUESTION, None
-        return b"", _judge_role(fields)
+        all_fields, self._first_fields = {**self._first_fields, **fields}, {}
+        return b"", _judge_role(all_fields)
 
     def ended(self) -> Outcome:
         """The server has closed the connection, as it does if it expects TLS."""
@@ -107,7 +113,7 @@ class _Session(Conversation):
         return Outcome(False, f"reading: {text}; if it expects TLS, add `tls`", kind=self.END_KIND)
 
     def _explain(self, line: bytes) -> Outcome:
-        """An error, such as that of a wrong password or of too many clients, tells nothing of the role."""
+        """Return the failure for an unexpected reply. An error, as for a wrong password, tells nothing of the role."""
         excerpt = make_excerpt(line, 120, self._password).decode("ascii", "replace")
         if not line.startswith(b"-"):
             return Outcome(False, f"this is no reply of Redis: {excerpt!r}")
@@ -116,6 +122,7 @@ class _Session(Conversation):
 
 
 def _judge_role(fields: dict[str, str]) -> Outcome:
+    """Return the outcome for the fields of INFO: only a primary passes."""
     if "role" not in fields:
         return Outcome(False, "INFO names no role")
     name = fields.get("master_replid", "")
@@ -125,20 +132,24 @@ def _judge_role(fields: dict[str, str]) -> Outcome:
         return Outcome(False, "it is a replica", kind=FailureKind.REPLICA, lineage=lineage)
     if fields.get("cluster_enabled") == "1":  # each shard has a primary, and sends a client to the right one
         return Outcome(True, "it is a primary of Redis Cluster", is_equal=True)
-    former = _get_former_name(fields)
-    inherited = _read_offset(former, fields.get("second_repl_offset", ""), is_next=True)
-    is_durable = fields.get("aof_enabled") == "1" and "keys" in fields.values()  # as in db0:keys=5
-    parent = former if _was_replica(fields) else ""
-    lineage = Lineage(name, parent=parent, position=position, inherited=inherited, is_durable=is_durable)
-    lineage = lineage._replace(is_unlogged=fields.get("repl_backlog_active") == "0")
+    former_name = _get_former_name(fields)
+    has_keys = "keys" in fields.values()  # as in db0:keys=5
+    lineage = Lineage(
+        name,
+        parent=former_name if _was_replica(fields) else "",
+        position=position,
+        inherited=_read_offset(former_name, fields.get("second_repl_offset", ""), is_next=True),
+        is_durable=has_keys and fields.get("aof_enabled") == "1",
+        is_unlogged=fields.get("repl_backlog_active") == "0",
+    )
     return Outcome(True, "it is the primary", lineage=lineage if name else None)
 
 
 def _read_offset(name: str, offset: str, *, is_next: bool = False) -> Position | None:
-    """is_next: the offset is that of the first byte that the server does not have under this name."""
+    """Return the position for a replication ID and its offset. is_next: that of the first byte that it lacks."""
     if not name or not re.fullmatch(r"\d{1,20}", offset):
         return None
-    count = int(offset) - is_next
+    count = int(offset) - 1 if is_next else int(offset)
     return Position(((name, count),), BYTES, f"offset {count}")
 
 
@@ -147,17 +158,20 @@ def _is_primary(fields: dict[str, str]) -> bool:
 
 
 def _get_former_name(fields: dict[str, str]) -> str:
-    """A promotion moves the replication ID to master_replid2. Since Redis 7, so does a start from a file."""
+    """Return the replication ID before a promotion or, since Redis 7, a start from a file. All zeros mean none."""
     name = fields.get("master_replid2", "")
     return name if name.strip("0") else ""
 
 
 def _was_replica(fields: dict[str, str]) -> bool:
     """Return whether this process has been a replica. One that has only lost its `replicaof` by a restart has not."""
-    was_told = "cmdstat_replicaof" in fields or "cmdstat_slaveof" in fields
-    return was_told or fields.get("total_net_repl_input_bytes") != "0"
+    has_run_replicaof = "cmdstat_replicaof" in fields or "cmdstat_slaveof" in fields
+    return has_run_replicaof or fields.get("total_net_repl_input_bytes") != "0"
 
 
-def _may_be_promoted(fields: dict[str, str]) -> bool:
-    """A replica that has started after its primary's death has received nothing. Only its commands show a promotion."""
+def _may_hide_promotion(fields: dict[str, str]) -> bool:
+    """Return whether only the statistics of its commands can tell whether a primary was promoted.
+
+    A replica that has started after its primary's death has received nothing.
+    """
     return _is_primary(fields) and bool(_get_former_name(fields)) and not _was_replica(fields)
