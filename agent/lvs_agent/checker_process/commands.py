@@ -51,6 +51,8 @@ _WEIGHT_NOTES = {
 
 
 class _Drain(NamedTuple):
+    """A request for a drain. floor: how many working servers each service must keep; 0 forces the drain."""
+
     key: Key
     seconds: float | None
     floor: int
@@ -60,7 +62,7 @@ class _Drain(NamedTuple):
 
 
 class Commands:
-    """`send` sends to the parent process."""
+    """The handlers of the requests. `send` sends to the parent process."""
 
     def __init__(self, checker: Checker, keeper: LedgerKeeper, send: messages.Send) -> None:
         self._checker, self._loop, self._keeper, self._send = checker, checker.loop, keeper, send
@@ -95,7 +97,9 @@ class Commands:
         self._send(messages.DrainOpinion(message.peer, message.number, refusal))
 
     def _handle_drain(self, request: messages.Request) -> None:
-        number, (command, address, port, seconds, floor, is_dry_run, sticky_seconds) = request.number, request.words
+        """List the drains, or end or begin a drain. A new drain may first go to the linked directors."""
+        number = request.number
+        command, address, port, seconds, floor, is_dry_run, sticky_seconds = request.words
         key = Key(DRAIN, address, port or ALL_PORTS)
         drain = _Drain(key, seconds, floor, is_dry_run, sticky_seconds, request.signature)
         if command == "drains":
@@ -104,21 +108,29 @@ class Commands:
             self._respond(number, self._undrain(key, request.signature, is_dry_run=is_dry_run))
         elif not self._list_ports(key):
             self._respond(number, _refuse_unknown(key))
-        elif refusal := self._find_refusal(key, drain.floor):
+        elif refusal := self._find_refusal(key, floor):
             self._respond(number, _refuse(refusal))
-        elif drain.floor and self._is_linked() and (not self._serves_alone() or self._leaves_none(key)):
+        elif self._needs_peers(drain):
             self._proposed[number] = drain
-            self._send(messages.ProposeDrain(number, key, drain.floor))
-            silence = messages.DrainJudged(number, "", ("the other directors",))
+            self._send(messages.ProposeDrain(number, key, floor))
+            silence = messages.DrainJudged(number, refusal="", unheard=("the other directors",))
             self._loop.wake(("drain", number), self._loop.now() + PEERS_TIMEOUT, lambda _now: self.on_judged(silence))
         else:
-            self._respond(number, self._drain(drain, ()))
+            self._respond(number, self._drain(drain, unheard=()))
+
+    def _needs_peers(self, drain: _Drain) -> bool:
+        """Return whether linked directors must judge a drain: they may have clients, or it leaves no server here."""
+        if not drain.floor or not self._is_linked():
+            return False
+        is_master_of_all = set(self._checker.settings.sync.states.values()) == {"MASTER"}
+        serves_alone = is_master_of_all and not self._checker.shares_clients()
+        return not serves_alone or self._leaves_none(drain.key)
 
     def _drain(self, drain: _Drain, unheard: tuple[str, ...]) -> Response:
-        """unheard: the linked directors that have not judged it."""
+        """Record an accepted drain in the ledger. unheard: the linked directors that have not judged it."""
         key, state, now = drain.key, self._keeper.state, self._checker.host.clock()
-        leaves_none, names = self._leaves_none(key), ", ".join(unheard)
-        if unheard and leaves_none and not self._checker.is_serving():
+        leaves_none, is_serving, names = self._leaves_none(key), self._checker.is_serving(), ", ".join(unheard)
+        if unheard and leaves_none and not is_serving:
             reason = f"this backup sees no other working server, and {names} cannot be asked"
             return _refuse(f"{reason}: drain it on the master, or with a floor of 0")
         period = Period(now, None if drain.seconds is None else now + drain.seconds)
@@ -126,30 +138,40 @@ class Commands:
             changes = plan_changes(state.ledger.settings, key, period, self._list_ports(key.whole))
         except ValueError as error:
             return _refuse(str(error))
-        earlier, signature = self._checker.drains.details.get(key, Details()).signature, drain.signature
-        if earlier.reason and not signature.reason:  # a drain is often repeated only to wait for it
-            signature = earlier
-        details = Details(signature, now + drain.sticky_seconds if drain.sticky_seconds else 0.0)
+
         # A dead server of a dead service has to stay out when it returns, if all who serve have agreed.
-        is_agreed = not unheard and (self._is_linked() or self._checker.is_serving())
-        if not drain.floor or (leaves_none and is_agreed and self._is_linked()):
+        is_agreed_last = leaves_none and not unheard and (self._is_linked() or is_serving)
+        details = self._describe_drain(drain, now)
+        if not drain.floor or (is_agreed_last and self._is_linked()):
             wanted = state.record_commands(changes, key, details=details)
         else:
             wanted = state.record_commands(changes, details=details)
-        if is_agreed and leaves_none:
-            wanted = wanted._replace(unconfirmed=frozenset(k for k in wanted.unconfirmed if key not in (k, k.whole)))
-        if not drain.is_dry_run and (failure := self._keeper.commit(wanted)):
+        if is_agreed_last:
+            unconfirmed = frozenset(other for other in wanted.unconfirmed if key not in (other, other.whole))
+            wanted = wanted._replace(unconfirmed=unconfirmed)
+        failure = "" if drain.is_dry_run else self._keeper.commit(wanted)
+        if failure:
             return _refuse(failure)
-        response: Response = {"ok": True, "changed": True}
-        if unheard and self._checker.is_serving():
-            response["notes"] = [f"{names} cannot be asked, so only this director has judged the drain"]
-        elif unheard:
-            response["notes"] = [
-                f"{names} cannot be asked; check the master's status to see whether the drain is in effect"
-            ]
-        return response
+
+        if not unheard:
+            return {"ok": True, "changed": True}
+        if is_serving:
+            note = f"{names} cannot be asked, so only this director has judged the drain"
+        else:
+            note = f"{names} cannot be asked; check the master's status to see whether the drain is in effect"
+        return {"ok": True, "changed": True, "notes": [note]}
+
+    def _describe_drain(self, drain: _Drain, now: float) -> Details:
+        """Return who has drained and why, and until when sticky clients stay.
+
+        A drain is often repeated only to wait for it, so without a reason it keeps the earlier signature.
+        """
+        earlier = self._checker.drains.details.get(drain.key, Details()).signature
+        signature = earlier if earlier.reason and not drain.signature.reason else drain.signature
+        return Details(signature, now + drain.sticky_seconds if drain.sticky_seconds else 0.0)
 
     def _undrain(self, key: Key, signature: Signature, *, is_dry_run: bool) -> Response:
+        """End a drain in the ledger, also that of a server which has left the file."""
         state, drains, ports = self._keeper.state, self._checker.drains, self._list_ports(key)
         settings = state.ledger.settings
         if any(drains.is_in_maintenance(key.address, port) for port in ports):
@@ -159,14 +181,14 @@ class Commands:
         except ValueError as error:
             return _refuse(str(error))
         if not ports and changes.keys().isdisjoint(state.ledger.records):
-            is_mistyped = any(each.address == key.address for each in drains.drains)
-            return _refuse_unknown(key) if is_mistyped else {"ok": True, "changed": False}
+            has_wrong_port = any(drained.address == key.address for drained in drains.drains)
+            return _refuse_unknown(key) if has_wrong_port else {"ok": True, "changed": False}
         is_changed = apply_changes(settings, changes) != settings
         failure = "" if is_dry_run else self._keeper.commit(state.record_commands(changes, details=Details(signature)))
         return _refuse(failure) if failure and is_changed else {"ok": True, "changed": is_changed}
 
     def _respond(self, number: int, response: Response) -> None:
-        """Each response lists all drains with their remaining connections."""
+        """Send a response about drains, with a list of all drains and their remaining connections."""
         table, drains = self._checker.table, self._checker.drains
         if table.ipvs is None or table.access_error:
             rows = drains.status()
@@ -187,11 +209,13 @@ class Commands:
         for service in self._checker.plan.services.values():
             for name, block in service.real_servers.items():
                 key = Key(DRAIN, *service.destinations[name].key)
-                for drained in (each for each in (key, key.whole) if block.snmp_name and each in drains):
-                    names[drained.server].add(block.snmp_name or "")
+                for drained in (key, key.whole):
+                    if block.snmp_name and drained in drains:
+                        names[drained.server].add(block.snmp_name)
         return {server: ", ".join(sorted(labels)) for server, labels in names.items()}
 
     def _find_refusal(self, key: Key, floor: int) -> str:
+        """Return why a drain would leave too few working servers, or ""."""
         return last_server.find_refusal(*self._keeper.read_pools({key.address}), key, floor)
 
     def _leaves_none(self, key: Key) -> bool:
@@ -200,14 +224,12 @@ class Commands:
     def _is_linked(self) -> bool:
         return bool(effective.global_defs(self._checker.document).peers)
 
-    def _serves_alone(self) -> bool:
-        return not self._checker.shares_clients() and set(self._checker.settings.sync.states.values()) == {"MASTER"}
-
     def _list_ports(self, key: Key) -> set[int]:
         """Return the ports of the servers that a key includes."""
         return {port for _service, port in self._list_places(key)}
 
     def _list_places(self, key: Key) -> Iterator[tuple[Service, int]]:
+        """List the service and the port of each server that a key includes."""
         for service in self._checker.plan.services.values():
             for name in service.real_servers:
                 destination = service.destinations[name]
@@ -225,28 +247,23 @@ class Commands:
         command, target, weight, is_dry_run = request.words
         if command == "weights":
             return {"ok": True, "weights": list_weights(self._checker.weights, self._checker.weight_signatures)}
-        key, state = Key(WEIGHT, target[0], target[1] or ALL_PORTS), self._keeper.state
+        address, port = target
+        key, state = Key(WEIGHT, address, port or ALL_PORTS), self._keeper.state
         try:
             changes = plan_changes(state.ledger.settings, key, weight, self._list_ports(key.whole))
         except ValueError as error:
             return _refuse(str(error))
         schedulers = {service.name: service.block.lvs_sched or "wlc" for service, _port in self._list_places(key)}
-        if not schedulers and (weight is not None or changes.keys().isdisjoint(state.ledger.records)):
+        resets_recorded_weight = weight is None and not changes.keys().isdisjoint(state.ledger.records)
+        if not schedulers and not resets_recorded_weight:
             return _refuse_unknown(key)
         wanted = select_weights(apply_changes(state.ledger.settings, changes))
         is_changed = wanted != self._checker.weights
-        failure = (
-            ""
-            if is_dry_run
-            else self._keeper.commit(state.record_commands(changes, details=Details(request.signature)))
-        )
-        if failure and is_changed:
-            return _refuse(failure)
-        notes = []
-        for name, scheduler in schedulers.items():
-            is_worth_noting = weight is not None or scheduler in ("sh", "mh")
-            if is_changed and is_worth_noting and scheduler in _WEIGHT_NOTES:
-                notes.append(f"{name}: the scheduler {scheduler} {_WEIGHT_NOTES[scheduler]}")
+        if not is_dry_run:
+            failure = self._keeper.commit(state.record_commands(changes, details=Details(request.signature)))
+            if failure and is_changed:
+                return _refuse(failure)
+        notes = _list_weight_notes(schedulers, is_reset=weight is None) if is_changed else []
         rows = list_weights(wanted, self._checker.weight_signatures)
         return {"ok": True, "changed": is_changed, "weights": rows, "notes": notes}
 
@@ -254,33 +271,33 @@ class Commands:
         """Make a server the primary of all its services with one_primary, or of none."""
         address, port, is_dry_run = request.words
         key, primaries = Key(WEIGHT, address, port or ALL_PORTS), self._checker.checks.primaries
-        chosen = {
-            service.name: name
-            for service, _port in self._list_places(key)
-            for name in service.real_servers
-            if service.pool.has_one_primary and key.covers(*service.destinations[name].key)
-        }
+        chosen = {}
+        for service, _port in self._list_places(key):
+            for name in service.real_servers:
+                if service.pool.has_one_primary and key.covers(*service.destinations[name].key):
+                    chosen[service.name] = name
         if not chosen:
             return _refuse(f"no virtual_server with one_primary has a real_server {key.server}")
         if self._is_linked() and not self._checker.is_serving():
             return _refuse("this director follows the master's election; run the command there")
-        for service, name in chosen.items():
-            if refusal := primaries.refuse_choice(service, name):
-                return _refuse(f"{service}: {key.server} {refusal}")
+        for service_name, name in chosen.items():
+            if refusal := primaries.refuse_choice(service_name, name):
+                return _refuse(f"{service_name}: {key.server} {refusal}")
         if not is_dry_run:
             primaries.choose(chosen, request.signature)
         return {"ok": True, "services": list(chosen)}
 
     def _handle_ledger(self, request: messages.Request) -> Response:
         """Return the ledger to a play, or take a part of the one that it has merged."""
-        own, document = self._keeper.state.ledger, request.words[1]
+        _command, document = request.words
+        local = self._keeper.state.ledger
         if document is None:
-            return {"ok": True, "ledger": ledger.dump(own)}
+            return {"ok": True, "ledger": ledger.dump(local)}
         try:
             merged = ledger.load(document)
         except ValueError as error:
             return _refuse(str(error))
-        self._keeper.adopt(ledger.join([own, merged]), "a play")
+        self._keeper.adopt(ledger.join([local, merged]), "a play")
         return _refuse(self._keeper.store_error) if self._keeper.store_error else {"ok": True}
 
     def _handle_announce(self, request: messages.Request) -> Response:
@@ -291,6 +308,15 @@ class Commands:
         response = announcements.handle_request(request.words[0])
         packets = self._checker.count_packets()
         return {**response, "announced": announcements.status(), "packets": packets.own, "all_packets": packets.total}
+
+
+def _list_weight_notes(schedulers: dict[str, str], *, is_reset: bool) -> list[str]:
+    """Return how a new weight may surprise in each service. A reset surprises only with a hash."""
+    return [
+        f"{service}: the scheduler {scheduler} {_WEIGHT_NOTES[scheduler]}"
+        for service, scheduler in schedulers.items()
+        if scheduler in _WEIGHT_NOTES and (not is_reset or scheduler in ("sh", "mh"))
+    ]
 
 
 def _refuse(reason: str) -> Response:

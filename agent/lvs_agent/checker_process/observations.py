@@ -48,9 +48,9 @@ class CheckedServer(NamedTuple):
     def list_progress(self) -> list[Progress]:
         """Return the progress of each check that has a result and counts as passed."""
         return [
-            Progress(task.started, last.at - last.duration, last.duration, last.outcome.ok)
+            Progress(task.started, task.last.at - task.last.duration, task.last.duration, task.last.outcome.ok)
             for task in self.tasks
-            if task.state.up and (last := task.last) is not None
+            if task.state.up and task.last is not None
         ]
 
     def is_in_grace(self) -> bool:
@@ -91,7 +91,7 @@ class Observations:
         """As (virtual server, name), the drained servers that need a weight for their clients."""
 
     def make_circumstances(self, service: Service) -> Circumstances:
-        """Return what they mean for all kernel services of a virtual server. Broken paths differ between those."""
+        """Return the observations of a virtual server for pool/decision.py, without the broken paths."""
         avoided = self.avoided.get(service.name, frozenset())
         sticky = [name for name in service.real_servers if (service.name, name) in self.sticky] if self.sticky else ()
         return Circumstances(
@@ -107,14 +107,15 @@ class Observations:
         self._stalls = {name: self._stalls.get(name, Stalls()) for name in names}
 
     def follow_stalls(self, name: str, servers: Iterable[CheckedServer], now: float) -> None:
-        """Take another look at the checks of a virtual server."""
-        progress = {server.name: checks for server in servers if (checks := server.list_progress())}
-        self._stalls[name] = find_stalls(self._stalls[name], progress, now)
+        """Update the stalls of a virtual server by the progress of its checks."""
+        progress = {server.name: server.list_progress() for server in servers}
+        passing = {server: checks for server, checks in progress.items() if checks}
+        self._stalls[name] = find_stalls(self._stalls[name], passing, now)
 
     def find_avoided(self, service: Service, servers: Iterable[CheckedServer]) -> frozenset[str]:
         """Return the servers that should get no new clients.
 
-        Only a hash needs help with a silent server. But wlc even prefers one that ends each request with an error.
+        Only a hash needs help with a silent server. But wlc even prefers a server that ends each request with an error.
         """
         avoided = self._stalls[service.name].stalled if hashes_idle_servers(service.block) else frozenset()
         if service.block.bad_response_grace and avoids_limited_servers(service.block):
@@ -128,7 +129,7 @@ class Observations:
             self._doubted_until[name] = now + DOUBT_TIME
 
     def may_be_cut_off(self, name: str, now: float) -> bool:
-        """Return whether the verdicts of a virtual server have just had to wait."""
+        """Return whether this director may have lost its network, because these verdicts have just had to wait."""
         return name in self._doubted_until and now < self._doubted_until[name] + DOUBT_TIME
 
     def list_doubts(self, now: float) -> dict[str, float]:
@@ -153,4 +154,5 @@ def _has_got_error(task: Task[Any]) -> bool:
         return False
     outcome = task.last.outcome
     is_error = outcome.kind in (FailureKind.BAD_RESPONSE, FailureKind.REPLICA)
-    return is_error and not outcome.ok and outcome.answer is None
+    is_from_load_agent = outcome.answer is not None
+    return is_error and not outcome.ok and not is_from_load_agent

@@ -5,6 +5,8 @@
 A stuck client alone may be a scanner, and a handshake of this director that fails may have met an allow-list. So a
 server counts as broken only if both happen, no other client gets through, and another server does better with both.
 Nothing is sent until a client is stuck. A broken server has no clients, so only handshakes show its repair.
+
+A *trial* is one round of handshakes at the VIP, with the servers in doubt and with a few others for comparison.
 """
 
 from __future__ import annotations
@@ -70,13 +72,14 @@ class PathWatch:
         return has_failures or any(map(_list_suspects, idle))
 
     def _select_testable(self, services: Sequence[Counted]) -> Sequence[Counted]:
+        """Return these services, or none if IPVS is in another network namespace than the handshakes."""
         return () if self._checker.document.net_namespace_ipvs else services
 
     def find_broken(self, before: _Broken, services: Sequence[Counted], sample: clients.Sample) -> _Broken:
         """Return the broken paths after the trials that have ended, and begin the next trials."""
         services = self._select_testable(services)
         broken = {counted.key: before.get(counted.key, frozenset()) for counted in services}
-        stuck = {each.key: _list_stuck(each, sample) for each in services if each.key not in self._running}
+        was_running = set(self._running)
         for trial in self._due:
             key = trial.counted.key
             self._running.discard(key)
@@ -84,20 +87,21 @@ class PathWatch:
         for counted in services:
             if counted.key in self._running:
                 continue
-            if doubted := self._select_up(counted, broken[counted.key].union(stuck.get(counted.key, ()))):
+            stuck = set() if counted.key in was_running else _list_stuck(counted, sample)
+            if doubted := self._select_up(counted, broken[counted.key] | stuck):
                 self._begin_trial(_Trial(counted, doubted, sample, accepted={}))
             else:
                 broken[counted.key] = frozenset()
         return {key: names for key, names in broken.items() if names}
 
     def _select_up(self, counted: Counted, names: Iterable[str]) -> frozenset[str]:
-        """Return those of these servers that pass their checks. Any other returns as soon as it does."""
-        state = self._checker.states.get(counted.service.name)
-        states = state.server_states if state is not None else {}
+        """Return those of these servers that pass their checks. A failed server is no longer held back as broken."""
+        pool = self._checker.states.get(counted.service.name)
+        states = pool.server_states if pool is not None else {}
         return frozenset(name for name in names if name in states and states[name].up)
 
     def _begin_trial(self, trial: _Trial) -> None:
-        """Let the thread make handshakes with the servers in doubt, and with witnesses."""
+        """Let the thread make handshakes with the servers in doubt, and with a few others for comparison."""
         from ..worker_io import Worker  # noqa: PLC0415 - most directors never need a thread
 
         service, key, servers = trial.counted.service, trial.counted.key, trial.counted.servers
@@ -120,18 +124,19 @@ def _judge_trial(trial: _Trial, broken: frozenset[str], sample: clients.Sample) 
     if not any(trial.accepted.values()):  # this director may have met an allow-list
         return frozenset()
     failed = frozenset(name for name in trial.doubted if trial.accepted.get(name) is False)
-    serving = {
-        name
-        for name, new in counted.group_clients(clients.list_new(trial.sample, sample)).items()
-        if clients.judge_server(new, destination_in(counted.service, counted.key, name)) is Clients.SERVED
-    }
+    serving = set()
+    for name, new_connections in counted.group_clients(clients.list_new(trial.sample, sample)).items():
+        if clients.judge_server(new_connections, destination_in(counted.service, counted.key, name)) is Clients.SERVED:
+            serving.add(name)
     is_sticky = bool(counted.service.block.persistence_timeout)
-    present = counted.group_clients(sample.connections)
-    stuck = {name: clients.count_stuck_clients(own, is_sticky=is_sticky) for name, own in present.items()}
+    stuck_clients = {
+        name: clients.count_stuck_clients(connections, is_sticky=is_sticky)
+        for name, connections in counted.group_clients(sample.connections).items()
+    }
     if serving:  # a scan leaves stuck clients everywhere, so another server has to show that it serves real ones
-        troubled = {name for name, count in stuck.items() if count and name not in serving}
-    elif 0 in stuck.values():  # none can, while wlc gives all clients to a server that has just returned
-        troubled = {name for name, count in stuck.items() if count >= clients.MIN_STUCK}
+        troubled = {name for name, count in stuck_clients.items() if count > 0 and name not in serving}
+    elif 0 in stuck_clients.values():  # no server can show that while wlc gives all clients to one that has returned
+        troubled = {name for name, count in stuck_clients.items() if count >= clients.MIN_STUCK}
     else:
         troubled = set()
     return failed & (broken | troubled)

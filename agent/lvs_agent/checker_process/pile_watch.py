@@ -29,7 +29,7 @@ class PileWatch:
         self._counted: dict[ServiceKey, Counted] = {}
         self._sample: clients.Sample | None = None
         self._looks: dict[tuple[str, ServiceKey], dict[str, int]] = {}
-        """By virtual server and kernel service."""
+        """By virtual server and kernel service: for how many looks in a row each server has been an outlier."""
 
     def list_problems(self) -> Iterator[Finding]:
         """List the servers with a pile."""
@@ -39,24 +39,27 @@ class PileWatch:
                 yield make_finding("connections-pile-up", name, f"{text}, so its application may hang")
 
     def list_suspects(self, services: Sequence[Counted], now: float) -> list[tuple[Counted, set[str]]] | None:
-        """Begin a look, and return the services whose counters show outliers, with those. None if no look is due."""
+        """Begin a look, and return each service whose counters show outliers, with their names; None if none is due."""
         if now < self._looked_at + INTERVAL:
             return None
         # With persistence, the lasting connections of one client's pool all go to one server, and look like a pile.
-        spread = [each for each in services if not each.service.block.persistence_timeout]
+        spread = [counted for counted in services if not counted.service.block.persistence_timeout]
         self._looked_at = now
-        self._counted = {each.key: each.count_since(self._counted.get(each.key)) for each in spread}
-        return [(counted, names) for counted in self._counted.values() if (names := list_outliers(counted.servers))]
+        self._counted = {counted.key: counted.count_since(self._counted.get(counted.key)) for counted in spread}
+        outliers = [(counted, list_outliers(counted.servers)) for counted in self._counted.values()]
+        return [(counted, names) for counted, names in outliers if names]
 
     def examine(self, suspects: Sequence[tuple[Counted, set[str]]], sample: clients.Sample) -> None:
-        """Count another look for each server whose new connections are still open."""
-        before, self._sample = self._sample, sample if suspects else None
-        new = clients.list_new(before, self._sample) if before and self._sample else []
+        """Count another look for each suspect on which the connections since the last sample are still open."""
+        new_connections = clients.list_new(self._sample, sample) if self._sample and suspects else []
+        self._sample = sample if suspects else None
         looks = {}
-        for counted, names in suspects:
-            place, servers = (counted.service.name, counted.key), {}
-            for name, own in counted.group_clients(new).items():
-                servers[name] = Turnover(len(own), sum(connection.state == "ESTABLISHED" for connection in own))
-            counts = count_looks(self._looks.get(place, {}), servers)
-            looks[place] = {name: count for name, count in counts.items() if name in names}
+        for counted, outliers in suspects:
+            turnovers = {}
+            for name, connections in counted.group_clients(new_connections).items():
+                still_open = sum(connection.state == "ESTABLISHED" for connection in connections)
+                turnovers[name] = Turnover(new=len(connections), open=still_open)
+            place = counted.service.name, counted.key
+            counts = count_looks(self._looks.get(place, {}), turnovers)
+            looks[place] = {name: count for name, count in counts.items() if name in outliers}
         self._looks = looks

@@ -46,14 +46,17 @@ class StickyDrains:
         self.expiry = TemplateExpiry("", None)
 
     def review(self, _now: float = 0.0) -> None:
-        """Follow the drains and the kernel's table. Call it before a new drain gives a server the weight 0."""
+        """Choose and apply the method that keeps the sticky clients, and repeat that while there are such drains.
+
+        Call this before a new drain gives a server the weight 0.
+        """
         drains = self._drains.list_sticky()
         self._loop.wake(self, self._loop.now() + REVIEW_INTERVAL if drains else None, self.review)
         holders = list(self._list_holders(drains)) if drains else []
         method = Method()
         if holders and self.expiry.is_usually_on():
             method = choose_method(holders, may_switch=not self._local_node.has_foreign_services)
-        if not method.expires and not self.expiry.suspend():
+        if not method.expires and not self.expiry.suspend():  # the switch cannot be turned off
             method = choose_method(holders, may_switch=False)
         if set(method.limited) != set(self._observed.sticky):
             self._observed.sticky = method.limited
@@ -62,16 +65,19 @@ class StickyDrains:
             self.expiry.restore()
 
     def _list_holders(self, drains: list[Key]) -> Iterator[Holder]:
-        services = {
-            place.key: one for one in self._pools.plan.services.values() for place in one.services if place.timeout
-        }
-        for stats in (self._table.read_stats(services) or ()) if services else ():
-            place, service = stats.service.key, services[stats.service.key]
-            names = {destination_in(service, place, name).key: name for name in service.real_servers}
+        """List the servers that have sticky clients in the kernel's table."""
+        persistent = {}
+        for service in self._pools.plan.services.values():
+            persistent.update({place.key: service for place in service.services if place.timeout})
+        if not persistent:
+            return
+        for stats in self._table.read_stats(persistent) or ():
+            key, service = stats.service.key, persistent[stats.service.key]
+            names = {destination_in(service, key, name).key: name for name in service.real_servers}
             states = self._pools.states[service.name].server_states
-            broken = self._observed.broken_paths.get(place, ())
-            for row in (row for row in stats.destinations if row.persistent):
-                name = names.get(row.destination.key, "")
+            broken = self._observed.broken_paths.get(key, ())
+            for destination in (row.destination for row in stats.destinations if row.persistent):
+                name = names.get(destination.key, "")
                 is_working = name in states and not states[name].failed and name not in broken
-                may_keep = is_working and is_covered(Key(DRAIN, *row.destination.key), drains)
-                yield Holder((service.name, name), has_weight=row.destination.weight > 0, may_keep=may_keep)
+                may_keep = is_working and is_covered(Key(DRAIN, *destination.key), drains)
+                yield Holder((service.name, name), has_weight=destination.weight > 0, may_keep=may_keep)

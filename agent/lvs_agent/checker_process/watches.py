@@ -5,6 +5,8 @@
 The rules are in observations.py, counted.py, path_watch.py and pile_watch.py. The looks have different intervals
 because their costs differ. The kernel's counters are cheap, and say which servers are worth a closer look. Only then is
 its list of connections read, once for all rules. A backup schedules no connections, so it sees no new ones.
+
+A *look* is one periodic reading. The *rest* after it grows with its cost, so that a large table takes little CPU time.
 """
 
 from __future__ import annotations
@@ -70,7 +72,7 @@ class Watches:
         self._loop.wake((self, "errors"), self._loop.now() + ERROR_INTERVAL, self._look_for_errors)
 
     def _follow_checks(self, services: Iterable[Service]) -> None:
-        """Take the services whose checks run from now on."""
+        """Look for stalls in these services, whose checks run from now on."""
         self._may_stall = [service for service in services if is_hurt_by_false_alarms(service)]
         self._observed.keep_stalls([service.name for service in self._may_stall])
         self._observed.avoided = {
@@ -81,6 +83,7 @@ class Watches:
         self._loop.wake((self, "stalls"), due, self._look_for_stalls)
 
     def _look_for_stalls(self, _now: float) -> None:
+        """Update the servers that get no new clients while their check is overdue, and apply what has changed."""
         began, changed = self._loop.now(), []
         for service in self._may_stall:
             servers = list(read_servers(service.pool.servers, self._tasks))
@@ -97,18 +100,19 @@ class Watches:
             self._checker.writer.write_services(changed)
 
     def _look_for_errors(self, now: float) -> None:
+        """Update the servers that give errors, and write the services in which another set of them is overdue."""
         plan, before = self._checker.plan, self._observed.errors
-        if plan is not self._plan_of_timeouts:
-            timeouts = {name: effective.bad_response_timeout(each.block) for name, each in plan.services.items()}
+        if plan is not self._plan_of_timeouts:  # after a reload
+            timeouts = {name: effective.bad_response_timeout(service.block) for name, service in plan.services.items()}
             self._error_timeouts = {name: timeout for name, timeout in timeouts.items() if timeout}
             self._plan_of_timeouts = plan
-        found = ((name, self._follow_errors(plan.services[name], now)) for name in self._error_timeouts)
-        after = self._observed.errors = {name: errors for name, errors in found if errors.since}
+        by_service = {name: self._follow_errors(plan.services[name], now) for name in self._error_timeouts}
+        after = self._observed.errors = {name: errors for name, errors in by_service.items() if errors.since}
         if after != before:
             self._checker.send_inheritance()
-        was_overdue, is_overdue = _list_overdue(before), _list_overdue(after)
-        if changed := {service for service, _server in was_overdue ^ is_overdue if service in plan.services}:
-            self._checker.writer.write_services(sorted(changed))
+        changed = {service for service, _server in _list_overdue(before) ^ _list_overdue(after)}
+        if to_write := sorted(name for name in changed if name in plan.services):
+            self._checker.writer.write_services(to_write)
         self._loop.wake((self, "errors"), self._loop.now() + ERROR_INTERVAL, self._look_for_errors)
 
     def _follow_errors(self, service: Service, now: float) -> Errors:
@@ -119,13 +123,14 @@ class Watches:
         then choose differently. Its clients are only reset, again and again.
         """
         before = self._observed.errors.get(service.name, Errors())
-        errors = follow_errors(before, self._list_replaceable(service, before), self._error_timeouts[service.name], now)
+        down = self._list_replaceable(service, before)
+        errors = follow_errors(before, down, self._error_timeouts[service.name], now)
         if not errors.since or not self._checker.is_serving():
-            return Errors(errors.since)
+            return errors._replace(overdue=frozenset())
         newly_overdue = errors.overdue - before.overdue
         if newly_overdue:
             self._reset_clients(service, newly_overdue)
-        if service.block.lvs_sched in FALLBACK_SCHEDULERS:
+        if service.block.lvs_sched in FALLBACK_SCHEDULERS:  # a hash: none stays overdue, and their time begins again
             return Errors({**errors.since, **dict.fromkeys(newly_overdue, now)})
         return errors
 
@@ -162,6 +167,8 @@ class Watches:
             self._resets.free_clients(service, in_use)
 
     def _plan_look_at_clients(self) -> None:
+        """Plan the next look at the clients. It runs in slices between other work, and then calls this again."""
+
         def begin(_now: float) -> None:
             slices.work(self._loop, (self, "clients"), self._look_at_clients(), self._plan_look_at_clients)
 
@@ -169,11 +176,16 @@ class Watches:
         self._loop.wake((self, "clients"), self._loop.now() + max(CLIENT_INTERVAL, rest), begin)
 
     def _are_paths_urgent(self) -> bool:
+        """Return whether a verdict on a path, or the return of a server, awaits the next look."""
         return self._paths.has_failed_handshakes() or bool(self._observed.broken_paths)
 
     def _look_at_clients(self) -> Iterator[bool]:
-        """Read the counters, and judge the pauses by them. Then judge paths and piles, unless the list has to rest."""
-        began, services = self._loop.now(), self._count_clients()
+        """Read the counters, and end the checks' long pauses where those look odd. Then judge paths and piles.
+
+        That needs the list of connections, so it is skipped during the rest after the last reading.
+        """
+        began = self._loop.now()
+        services = self._count_clients()
         self._has_pauses = end_odd_pauses(self._tasks, services)
         now = self._loop.now()
         self._counting_times = [self._counting_times[-1], now - began]
@@ -188,7 +200,9 @@ class Watches:
             if service.block.redispatch and len(service.real_servers) > 1:
                 watched.update({place.key: service for place in service.services if place.key.protocol == IPPROTO_TCP})
         before, self._counted = self._counted, {}
-        for stats in (self._checker.table.read_stats(watched) or ()) if watched else ():
+        if not watched:
+            return []
+        for stats in self._checker.table.read_stats(watched) or ():
             key = stats.service.key
             self._counted[key] = count_clients(watched[key], stats, before.get(key))
         return list(self._counted.values())
@@ -196,19 +210,29 @@ class Watches:
     def _judge_paths_and_piles(self, services: list[Counted], now: float) -> Iterator[bool]:
         """Pass one sample of the connections to both rules. It is empty if the counters show no suspect."""
         pile_suspects = self.piles.list_suspects(services, now)
-        starts = {each.key: each.complete(self._examined.get(each.key)) for each in services}
-        since_examined = [each.count_since(starts[each.key]) for each in services]
-        self._examined = {each.key: starts[each.key] if each.awaits_totals() else each for each in since_examined}
+        since_examined = self._count_since_examined(services)
+        paths_need_sample = self._paths.begin_look(since_examined)
         connections = []
-        if self._paths.begin_look(since_examined) or pile_suspects:
+        if paths_need_sample or pile_suspects:
             with contextlib.suppress(OSError, ValueError):  # a part of the list is a sample too
                 for connection in itertools.islice(self._checker.table.list_connections(), MAX_QUICK_LINES):
                     connections.append(connection)
-                    yield False
+                    yield False  # the loop may do other work here
         sample = clients.take_sample(connections)
         self._follow_paths(self._paths.find_broken(self._observed.broken_paths, since_examined, sample))
         if pile_suspects is not None:
             self.piles.examine(pile_suspects, sample)
+
+    def _count_since_examined(self, services: list[Counted]) -> list[Counted]:
+        """Return the turnover since the paths were last judged. The count goes on while the kernel's totals lag."""
+        before, self._examined = self._examined, {}
+        turnovers = []
+        for counted in services:
+            start = counted.complete(before.get(counted.key))
+            since_start = counted.count_since(start)
+            self._examined[counted.key] = start if since_start.awaits_totals() else since_start
+            turnovers.append(since_start)
+        return turnovers
 
     def _follow_paths(self, broken: Mapping[ServiceKey, frozenset[str]]) -> None:
         """Take the broken paths, and log and apply what has changed."""
@@ -226,7 +250,8 @@ class Watches:
 
 
 def _list_overdue(errors: Mapping[str, Errors]) -> set[tuple[str, str]]:
-    return {(service, server) for service, own in errors.items() for server in own.overdue}
+    """Return the service and the name of each server whose time to finish is over."""
+    return {(service, server) for service in errors for server in errors[service].overdue}
 
 
 def _find_rest(duration: float, *, is_urgent: bool) -> float:

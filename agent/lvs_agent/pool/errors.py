@@ -23,10 +23,14 @@ class Errors(NamedTuple):
 
 
 def follow_errors(before: Errors, down: Mapping[str, bool], timeout: float, now: float) -> Errors:
-    """Return the errors after another look.
+    """Return since when each server gives errors, and which have done so for `timeout` seconds.
 
-    down: the failed servers whose clients another server could take, and whether their last response was an error.
+    down: for each failed server whose clients another server could take, whether its last response was an error.
     """
-    since = {name: before.since.get(name, now) for name, is_error in down.items() if is_error or name in before.since}
-    overdue = (name for name in since if name in before.overdue or (down[name] and now >= since[name] + timeout))
+    since, overdue = {}, set()
+    for name, gives_error in down.items():
+        if gives_error or name in before.since:
+            since[name] = before.since.get(name, now)
+            if name in before.overdue or (gives_error and now >= since[name] + timeout):
+                overdue.add(name)
     return Errors(since, frozenset(overdue))

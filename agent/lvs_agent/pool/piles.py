@@ -32,12 +32,14 @@ class Turnover(NamedTuple):
 
 def list_outliers(servers: Mapping[str, Turnover]) -> set[str]:
     """Return the servers that have far more open connections for each new one than the others together."""
-    all_new, all_open = sum(each.new for each in servers.values()), sum(each.open for each in servers.values())
+    all_new = sum(server.new for server in servers.values())
+    all_open = sum(server.open for server in servers.values())
     outliers = set()
-    for name, own in servers.items():
-        others = Turnover(all_new - own.new, all_open - own.open)
-        is_open_for_long = own.open > 0 and 10 * own.open >= own.new
-        if is_open_for_long and others.new >= MIN_OTHERS and own.open * others.new >= FACTOR * others.open * own.new:
+    for name, server in servers.items():
+        others = Turnover(new=all_new - server.new, open=all_open - server.open)
+        keeps_a_tenth_open = server.open > 0 and 10 * server.open >= server.new
+        keeps_far_more = server.open * others.new >= FACTOR * others.open * server.new  # open / new, multiplied out
+        if others.new >= MIN_OTHERS and keeps_a_tenth_open and keeps_far_more:
             outliers.add(name)
     return outliers
 
@@ -46,24 +48,26 @@ def list_unfinishing(servers: Mapping[str, Turnover]) -> set[str]:
     """Return the servers that may have ended hardly any connection since the last look, while clients arrive."""
     if not any(server.new for server in servers.values()):
         return set()
-    return list_outliers(servers) | {name for name, own in servers.items() if own.open and 2 * own.growth >= own.new}
+    keeping_half_open = {name for name, server in servers.items() if server.open and 2 * server.growth >= server.new}
+    return list_outliers(servers) | keeping_half_open
 
 
 def list_attracting(servers: Mapping[str, Turnover], weights: Mapping[str, int]) -> set[str]:
     """Return the servers that get far more new connections for their weight than the others together."""
-    all_new, all_weight = sum(each.new for each in servers.values()), sum(weights.values())
-    return {
-        name
-        for name, own in servers.items()
-        if own.new * (all_weight - weights[name]) > ATTRACTION * (all_new - own.new) * weights[name]
-    }
+    all_new, all_weight = sum(server.new for server in servers.values()), sum(weights.values())
+    attracting = set()
+    for name, server in servers.items():
+        others_new, others_weight = all_new - server.new, all_weight - weights[name]
+        if server.new * others_weight > ATTRACTION * others_new * weights[name]:  # new / weight, multiplied out
+            attracting.add(name)
+    return attracting
 
 
 def count_looks(before: Mapping[str, int], servers: Mapping[str, Turnover]) -> dict[str, int]:
     """Return for how many looks in a row each server has been an outlier. servers: only their new connections.
 
-    A look without a new connection says nothing about a server. wlc sends few to one that hangs.
+    A server without a new connection keeps its count, because wlc sends few to a server that hangs.
     """
-    looks = {name: count for name, count in before.items() if not servers.get(name, Turnover()).new}
+    looks = {name: count for name, count in before.items() if servers.get(name, Turnover()).new == 0}
     looks.update({name: before.get(name, 0) + 1 for name in list_outliers(servers)})
     return looks

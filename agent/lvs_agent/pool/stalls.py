@@ -22,7 +22,7 @@ class Progress(NamedTuple):
     last_started: float
     last_duration: float
     has_passed: bool
-    """Whether the last attempt did."""
+    """Whether the last attempt has passed."""
 
     def find_silence(self, now: float) -> float | None:
         """Return since when the server owes a good response; None if it is in time."""
@@ -46,18 +46,20 @@ class Stalls(NamedTuple):
 
 
 def find_stalls(before: Stalls, servers: Mapping[str, Sequence[Progress]], now: float) -> Stalls:
-    """Take each server's checks that count as passed."""
+    """Return the stalls after another look at a pool. servers: for each server, its checks that count as passed."""
     silent_since: dict[str, float] = {}
     last_response = float("-inf")
     for name, checks in servers.items():
-        silences = [since for check in checks if (since := check.find_silence(now)) is not None]
-        if silences:
-            silent_since[name] = min(silences)
+        silences = [check.find_silence(now) for check in checks]
+        if any(since is not None for since in silences):
+            silent_since[name] = min(since for since in silences if since is not None)
         else:
             last_response = max([last_response, *(check.last_started for check in checks)])
-    all_silent_at = now if len(silent_since) == len(servers) > 1 else before.all_silent_at
-    if 2 * len(silent_since) > len(servers) or (silent_since and before.is_general):
+    are_all_silent = len(servers) > 1 and len(silent_since) == len(servers)
+    are_most_silent = 2 * len(silent_since) > len(servers)
+    all_silent_at = now if are_all_silent else before.all_silent_at
+    if are_most_silent or (before.is_general and silent_since):
         return Stalls(is_general=True, all_silent_at=all_silent_at)
     # A later response of another server shows that this director has not lost its network.
-    stalled = {name for name, since in silent_since.items() if since < last_response or name in before.stalled}
-    return Stalls(before.overdue & stalled, frozenset(silent_since), all_silent_at=all_silent_at)
+    at_fault = {name for name, since in silent_since.items() if since < last_response or name in before.stalled}
+    return Stalls(stalled=before.overdue & at_fault, overdue=frozenset(silent_since), all_silent_at=all_silent_at)
