@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 namespace: lvs
 name: cluster
-version: 1.5.0
+version: 1.6.0
 readme: README.md
 authors:
   - lvs.cluster authors

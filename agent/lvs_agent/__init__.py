@@ -47,7 +47,7 @@ them on to the children that subscribe to them:
     to snmp and dbus       Event; Status for their AskStatus, Done for their Perform
 """
 
-__version__ = "1.5.0"
+__version__ = "1.6.0"
 KEEPALIVED = "keepalived"
 """Called by this name, as a program or as a command, the agent behaves as keepalived."""
 KEEPALIVED_VERSION = f"Keepalived v2.2.7 (lvs-agent {__version__})"
