@@ -93,7 +93,9 @@ def _list_written(description: Any, files: Iterable[Requirements]) -> dict[str, 
             if service["name"] not in places:
                 matching = [item for item in service_items if _is_item_of(item, service)]
                 places[service["name"]] = matching or service_items
-    return {name: [word for word in expectations.DEFAULTS if has_nested_key(place, word)] for name, place in places.items()}
+    return {
+        name: [word for word in expectations.DEFAULTS if has_nested_key(place, word)] for name, place in places.items()
+    }
 
 
 def _names_address(value: object, address: str) -> bool:
