@@ -47,9 +47,9 @@ def collect(status: Status, reported: Iterable[Finding] = ()) -> list[Finding]:
             text = f"a part of the status cannot be evaluated ({error!r})"
             problems.append(make_finding("status-incomplete", "", text))
     reported = _prefer_certificates([_complete(problem, status) for problem in reported], status)
-    problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
     if any(problem.code == two_masters.CODE for problem in problems):
         problems = [problem for problem in problems if (problem.code, problem.subject) != ("segment", "split-brain")]
+    problems = drop_covered(problems, [problem for problem in reported if problem.severity == CRITICAL])
     named = dict.fromkeys(problem.name_subject() for problem in (*problems, *reported))
     return sorted(named, key=lambda one: (SEVERITIES.index(one.severity), one.code != "certificate-expired"))
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import (
     Finding,
+    list_names,
     lower_to_warning,
     make_finding,
 )
@@ -31,8 +32,9 @@ def list_problems(status: Status) -> Iterator[Finding]:
     signs = {name: instance["rival"] for name, instance in read_instances(status).items() if "rival" in instance}
     for router in {**signs, **linked_masters}:
         cause = signs.get(router, "adverts do not arrive")
-        if router in linked_masters:
-            cause = f"the director {linked_masters[router]} is MASTER of {router} too: {cause}"
+        if names := linked_masters.get(router):
+            who = f"the directors {list_names(names)} are" if names[1:] else f"the director {names[0]} is"
+            cause = f"{who} MASTER of {router} too: {cause}"
         yield make_finding(CODE, router, cause)
 
     peers = status.get("peers")
@@ -43,8 +45,12 @@ def list_problems(status: Status) -> Iterator[Finding]:
             yield lower_to_warning(make_finding(CODE, share["instance"], cause))  # they still divide the clients
 
 
-def _find_linked_masters(status: Status) -> dict[str, str]:
-    """Return, by virtual router, a linked director that is its MASTER beside this one."""
+def _find_linked_masters(status: Status) -> dict[str, list[str]]:
+    """Return, by virtual router, the linked directors that are its MASTER beside this one."""
     peers = status.get("peers")
     directors = peers.get("directors", {}) if peers else {}
-    return {router: name for name, director in directors.items() for router in director.get("both_master", ())}
+    masters: dict[str, list[str]] = {}
+    for name, director in directors.items():
+        for router in director.get("both_master", ()):
+            masters.setdefault(router, []).append(name)
+    return masters

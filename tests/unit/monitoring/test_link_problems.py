@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.lvs.cluster.plugins.module_utils import conf
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.declaration import WARNING
-from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL
+from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import CRITICAL, make_finding
 from scenarios.directors.processes import LoneLoop
 
 from lvs_agent.monitoring import problems
@@ -77,6 +77,20 @@ def test_what_is_normal_is_no_problem(facts):
 def test_two_masters_come_before_the_warnings():
     link_problems = collect(peers=link(services="other", differs=301, both=3))
     assert [problem.code for problem in link_problems] == ["two-masters", "director-differs", "revision-differs"]
+
+
+def test_all_other_masters_are_named():
+    peers = link(both=3)
+    peers["directors"]["d3"] = peers["directors"]["d2"]
+    (problem,) = collect(peers=peers)
+    assert problem.text == "the directors d2, d3 are MASTER of V too: adverts do not arrive"
+
+
+def test_a_known_cause_of_two_masters_is_the_only_problem():
+    segment = {"findings": [{"code": "split-brain", "what": "two hosts advertise V", "mend": "look"}]}
+    status = {"config": {"last_refusal": []}, "processes": {}, "peers": link(both=3), "segment": segment}
+    cause = make_finding("vrrp-adverts-dropped", "V", "the firewall drops the adverts of V")
+    assert problems.collect(status, [cause]) == [cause]
 
 
 def test_a_failed_segment_check_is_a_problem_until_one_succeeds():
