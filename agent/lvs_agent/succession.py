@@ -44,7 +44,7 @@ class Record(NamedTuple):
     stale: frozenset[str] = frozenset()
     """The servers that have accepted writes before the primary or beside it, and have not been replicas since."""
     rejected: frozenset[str] = frozenset()
-    """The names under which they did so. A stale server with another name has been promoted again."""
+    """The lineages that were refused in this term, by name. A stale server with another one was promoted again."""
     settled: Position | None = None
     """The primary's position a MOMENT before its last one."""
     copies: int = 0
@@ -335,9 +335,9 @@ def _begin_term(last: Record, primary: str, witness: Witness) -> Record:
     lineage = witness.lineage
     deposes = last.primary not in ("", primary) and not witness.is_equal
     stale = last.stale | {last.primary} if deposes else last.stale
-    rejected = set()
-    if last.lineage is not None and last.lineage.descends_from(lineage):  # a promotion is being undone
-        rejected.add(last.lineage.name)
+    # If a promotion is being undone, the deposed server descends from the new primary, and would at once follow it.
+    rejected = {last.lineage.name} if last.lineage is not None and last.lineage.descends_from(lineage) else set()
+    shows_writes = stamp_writes(lineage) is not None
     return Record(
         primary,
         last.term + 1,
@@ -346,7 +346,7 @@ def _begin_term(last: Record, primary: str, witness: Witness) -> Record:
         rejected=frozenset(rejected),
         settled=get_position(lineage),
         missing=0 if lineage is None or witness.has_kept_data else _count_loss(last, lineage),
-        is_unused=deposes and stamp_writes(lineage) is not None,
+        is_unused=deposes and shows_writes,
     )
 
 

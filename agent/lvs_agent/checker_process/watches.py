@@ -72,7 +72,11 @@ class Watches:
         self._loop.wake((self, "errors"), self._loop.now() + ERROR_INTERVAL, self._look_for_errors)
 
     def _follow_checks(self, services: Iterable[Service]) -> None:
-        """Look for stalls in these services, whose checks run from now on."""
+        """Take the services whose checks run from now on, and begin anew to look for their stalled servers.
+
+        Only some services need that: those that hash their clients, and those that must tell a dead server from a
+        director that is cut off, because they would move or reset clients.
+        """
         self._may_stall = [service for service in services if is_hurt_by_false_alarms(service)]
         self._observed.keep_stalls([service.name for service in self._may_stall])
         self._observed.avoided = {

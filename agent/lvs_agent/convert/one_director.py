@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Callable
 
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.mapping.directors import BY_DIRECTOR, PRIORITY_STEP
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.model import effective
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import HIGHEST_PRIORITY
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import FIRST_DIRECTOR_PRIORITY
 from ansible_collections.lvs.cluster.plugins.module_utils.conf.rules.weights import tracked_weights
 from ansible_collections.lvs.cluster.plugins.module_utils.network import normalise_address
 
@@ -64,7 +64,7 @@ def _convert_priorities(
         del router["priority"], router["state"]
         message = (
             f"priority {priority} is left out, and so is state {state}: they follow from the order of the group"
-            f" directors ({HIGHEST_PRIORITY}, {HIGHEST_PRIORITY - PRIORITY_STEP}, ...)"
+            f" directors ({FIRST_DIRECTOR_PRIORITY}, {FIRST_DIRECTOR_PRIORITY - PRIORITY_STEP}, ...)"
         )
         report(
             steps,
@@ -93,7 +93,7 @@ def _why_priorities_matter(document: model.Document) -> tuple[str, str]:
                 f"weight {small[0]} would move nothing between derived priorities, which are {PRIORITY_STEP} apart",
                 "",
             )
-        if HIGHEST_PRIORITY + sum(weight for weight in weights if weight > 0) >= OWNER_PRIORITY:
+        if FIRST_DIRECTOR_PRIORITY + sum(weight for weight in weights if weight > 0) >= OWNER_PRIORITY:
             return f"weight {max(weights)} would raise a derived priority beyond {OWNER_PRIORITY - 1}", ""
     return "", ""
 

@@ -135,7 +135,10 @@ def plan(document: model.Document) -> Plan:
 
 
 def plan_sync_path(document: model.Document) -> SyncPath | None:
-    """Return where the sync daemon's packets go to the partners alone. A TTL above 1 means that they are routed."""
+    """Return the settings for sending the sync daemon's packets only to the partners, or None to leave them multicast.
+
+    They stay multicast if a TTL above 1 shows that they are routed, or if nft could not quote the interface's name.
+    """
     partners = tuple(str(ip_address(one.address)) for one in effective.global_defs(document).peers)
     daemon = effective.sync_daemon(document)
     if daemon is None or not document.virtual_servers or not partners:

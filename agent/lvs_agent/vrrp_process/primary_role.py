@@ -16,7 +16,7 @@ import math
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Callable
 
-from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import HIGHEST_PRIORITY
+from ansible_collections.lvs.cluster.plugins.module_utils.conf.model.effective import FIRST_DIRECTOR_PRIORITY
 from ansible_collections.lvs.cluster.plugins.module_utils.problems.finding import Finding, make_finding
 
 from .. import primary_advice, primary_conflicts
@@ -282,13 +282,16 @@ class PrimaryRole:
         return Reason.TAKEOVER in self._arbiter.list_reasons(name)
 
     def _find_host(self, router: VirtualRouter) -> Host:
-        """Return an instance's state, or else that of one with the same checks, or else begin with a stored report."""
+        """Return an instance's state, or else that of one with the same checks, or else begin with a stored report.
+
+        An instance is named after its VIP. So the report of a removed one counts too: a new VIP keeps the election.
+        """
         name = router.plan.name
         if host := self._hosts.get(name) or self._by_checks.get(frozenset(self._list_role_checks(router))):
             return host
         of_removed_instances = (report for key, report in self._published.items() if key not in self._routers)
         stored = self._published.get(name) or next(of_removed_instances, None)
-        is_first = router.plan.settings.priority == HIGHEST_PRIORITY
+        is_first = router.plan.settings.priority == FIRST_DIRECTOR_PRIORITY
         return primary_host.begin(stored, self._loop.now(), was_master=self._is_master(router), is_first=is_first)
 
     def _keep(self, name: str, host: Host) -> None:

@@ -16,7 +16,7 @@ from typing import Any
 
 from ...quoting import format_name
 from ..findings import ERROR, WARNING, Finding
-from ..model.effective import HIGHEST_PRIORITY
+from ..model.effective import FIRST_DIRECTOR_PRIORITY
 from .blocks import join
 from .habits import truth
 
@@ -44,7 +44,10 @@ def router_defaults(router: dict[str, object], position: int) -> dict[str, objec
     """
     nopreempt, delay = router.get("nopreempt"), router.get("preempt_delay")
     waits = position or truth(nopreempt) or nopreempt in (1, "1", "") or delay not in (None, 0, "0")
-    return {"state": "BACKUP" if waits else "MASTER", "priority": max(1, HIGHEST_PRIORITY - PRIORITY_STEP * position)}
+    return {
+        "state": "BACKUP" if waits else "MASTER",
+        "priority": max(1, FIRST_DIRECTOR_PRIORITY - PRIORITY_STEP * position),
+    }
 
 
 class _Selection:

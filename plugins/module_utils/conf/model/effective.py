@@ -19,7 +19,7 @@ from ...network import VRRP_GROUP4, VRRP_GROUP6
 from .. import model
 from .check import PRIMARY_TIMEOUT
 
-HIGHEST_PRIORITY = 200
+FIRST_DIRECTOR_PRIORITY = 200
 """The priority that a cluster's configuration gives to its first director."""
 _T = TypeVar("_T")
 _NO_GLOBALS = model.GlobalDefs()

@@ -124,7 +124,11 @@ def may_finish(tracks: Sequence[Track]) -> bool:
 
 
 def _choose_on_failure(context: Context, track: Track, *, may_yield: bool) -> Block:
-    """Return the keywords that make a check fail open, or {} if it fails closed. Warn if that is a doubtful guess."""
+    """Return the keywords that make a check fail open, or {} if it fails closed.
+
+    The user's `fail_open` or `yield_on_failure` decides. Without these, a check fails open if it seems to test health
+    and its instance may yield; a doubtful guess gets a warning.
+    """
     if context.has_keepalived:  # a weight also makes the VIP fail back, which breaks connections, so it is no default
         return {"weight": _FAIL_OPEN_WEIGHT} if track.fails_open else {}
     is_guessed = track.fails_open is None and "yield_on_failure" not in track.written
