@@ -18,7 +18,8 @@ release_summary: |
   - With ``snat``, a master that pauses for a second loses all connections.
   - A service on a new VIP makes the other floating IPs fail back.
 
-  Version 1.6 corrects these faults. Its database checks read how far each server's data goes, which protects you once all directors are
+  Version 1.6 corrects these faults, some of them only with the short form or the peer link.
+  Its database checks read how far each server's data goes, which protects you once all directors are
   upgraded. Asynchronous replication can still lose writes; ``docs/databases.md`` has the limits.
 
   In this release, plays also forecast what clients will notice, a pair of routers keeps its connections, and one command switches between
@@ -45,17 +46,18 @@ breaking_changes:
     floating IP - During a restart, clients wait only on tracked ports, and on a web site's 80 and 443. Name another port as
     ``client_port`` in ``track``.
   - >-
-    floating IP - VIPs with equal ``track`` keys of their own move separately, and each runs the notify scripts. To keep them together, write that
+    floating IP - In the short form, VIPs with equal ``track`` keys of their own move separately, and each runs the notify scripts. To keep them together, write that
     ``track`` beside ``vip``.
   - >-
-    floating IP - A VIP without a service no longer fails back in a cluster with services, nor do VIPs that move with it. To keep the failback,
+    floating IP - In the short form, a VIP without a service no longer fails back in a cluster with services, nor do VIPs that move with it. To keep the failback,
     write ``preempt: true`` beside ``vip``.
   - >-
-    floating IP - If a one-shot unit of ``run`` always fails its stop command, write ``ExecStop=-COMMAND``, or planned moves stop there.
+    floating IP - The other host no longer starts a unit of ``run`` whose daemon has survived its stop. If a one-shot unit always fails its stop
+    command, write ``ExecStop=-COMMAND``, or planned moves stop there.
   - >-
     floating IP - If ``status`` warns with ``unit-unwatched``, track a port or a process too. A play refuses to add such a unit alone.
   - >-
-    load balancer - With ``snat`` or ``acquire``, or if its VIP moves with a floating IP, it gets ``advert_int: 1`` and ``nopreempt``. Upgrade without
+    load balancer - In the short form with ``snat`` or ``acquire``, or if its VIP moves with a floating IP, it gets ``advert_int: 1`` and ``nopreempt``. Upgrade without
     ``--limit``, or keep the old values with ``advert_int: 0.2`` and ``preempt: true`` beside ``vip``.
   - >-
     load balancer - An undrained server whose check gets errors loses its connections after about 9 seconds instead of 28. Drain it before a deploy,
@@ -86,13 +88,19 @@ major_changes:
     With ``conntrack_sync: true``, a pair of routers keeps its forwarded connections. When you turn it on, stop your own conntrackd, and remove the
     scripts that load its state.
   - >-
-    Plays forecast what clients will notice. With ``lvs_strict``, drift fails ``--check``, and a play that would break connections stops.
+    Plays forecast what clients will notice. With ``lvs_strict``, drift fails ``--check`` and ``verify``, and a play that would break connections
+    stops unless you give ``lvs_accept_forecast``.
 minor_changes:
   - The playbook ``check`` says what the cluster will do by itself.
   - The playbooks ``drain`` and ``weight`` take groups, and ``drain_switch_to`` switches between them.
   - Drains, weights, standbys and revisions record their user, time and reason.
   - The command ``lvs-agent is-master`` serves cron jobs, and ``lvs-agent convert --to short`` writes the short form.
-  - The status warns with ``replica-behind``, ``writes-missing`` and ``not-reloaded``. The warning ``pair-or-replica`` is gone.
+  - The status warns with ``replica-behind``, ``writes-missing``, ``fault-follows-vip`` and ``not-reloaded``. The warning ``pair-or-replica`` is gone.
+  - A slow or failing ``/`` that nothing names gives only the warning ``probe-inconclusive``, and ``server-failing`` waits for a failed retry.
+  - The log event of an election is ``elected``.
+  - Linked directors request the page in a service's ``probe`` between plays too, in place of ``/``.
+  - The commands of ``acquire`` and ``verify`` run once for VIPs that move together and have the same commands.
+  - The playbook ``rollback`` takes the lock from a play that only waits for a drain.
   - The play installs ``nftables`` on directors. Without ``nft``, the short form chooses neither short timers nor a failback.
 security_fixes:
   - The short form runs no script as root that another user can change.
@@ -100,7 +108,7 @@ security_fixes:
   - >-
     With the peer link, the sync daemon's packets, which contain clients' addresses, go only to the directors, and ``nft`` drops those of other hosts.
     Three or more directors need ``nft`` 1.0.1 and Linux 5.16.
-  - The HTTP listener no longer shows the status to anybody who asks a VIP.
+  - An HTTP listener on ``0.0.0.0`` or ``::`` no longer shows the status to anybody who asks a VIP.
 bugfixes:
   - A slow or restricted ``/`` no longer keeps a floating IP on a master that hangs.
   - A restarted Redis replica gets the clients when Sentinel promotes it.
