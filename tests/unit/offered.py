@@ -66,7 +66,7 @@ def _variables(root: Path) -> list[str]:
     plays = [*root.glob("playbooks/**/*.yml"), *root.glob("roles/*/*/*.yml")]
     defaults = {name for path in root.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(path.read_text())}
     filters = "".join(path.read_text() for path in root.glob("plugins/filter/*.py"))
-    defaults.update(re.findall(r'own\.get\("(\w+)"\)', filters))  # a host's variables that a filter reads
+    defaults.update(re.findall(r'(?:own|variables)\.get\("(\w+)"\)', filters))  # a host's variables that a filter reads
     names = defaults | {name for path in plays for name in _VARIABLE.findall(path.read_text())}
     names |= {name for path in plays for name in _FALLBACK.findall(path.read_text())}
     for path in root.glob("plugins/plugin_utils/**/*.py"):
