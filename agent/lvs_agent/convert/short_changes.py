@@ -74,8 +74,8 @@ def compare(long_form: Block, short_form: Block, nodes: Sequence[str], *, keepal
     """Compare the files that each director gets from the two forms, whose blocks must come in the same order."""
     blocks_by_change: dict[tuple[str, str], list[str]] = {}
     for node in nodes or [""]:
-        short_of_node, *_ = directors.select(short_form, node)
-        long_of_node, *_ = directors.select(long_form, node)
+        short_of_node, *_rest = directors.select(short_form, node)
+        long_of_node, *_rest = directors.select(long_form, node)
         expanded = expansion.expand(short_of_node, ROOT, has_keepalived=keepalived)
         findings = [*expanded.errors, *expanded.warnings]
         if findings:
