@@ -91,7 +91,7 @@ def test_the_failed_host_names_its_check_also_after_it_recovers(cluster, browser
     old, _new = failed_over
     browser.evaluate("document.querySelector('#directors a').click()")
     browser.await_texts("h1", old)
-    browser.await_texts("#vrrp", "BACKUP", "(check service fails)", "gives up the VIP")
+    browser.await_texts("#vrrp", "BACKUP", "and this one 1: check service fails)", "gives up the VIP")
     cluster.ssh(old, "systemctl start web")
     browser.await_texts("#events", "check service is up", "check service is down", "MASTER -> BACKUP: check service")
     browser.await_texts("#verdict", "No problems")
