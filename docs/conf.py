@@ -32,6 +32,8 @@ def append_sidebar(_app: Any, page: str, source: list[str]) -> None:
         entries = re.findall(r"\]\(([\w/-]+)\.md\)", section)
         if "*Modules and roles*" in section:
             entries.append("Modules and roles <collection/index>")
+        if "[Changelog]" in section:
+            entries.append("Changelog <CHANGELOG>")
         source[0] += "\n".join(["", "```{toctree}", ":hidden:", f":caption: {caption}", "", *entries, "```", ""])
 
 
