@@ -176,10 +176,15 @@ class Rounds:
     def _may_be_one_server(self, name: str, result: Result) -> bool:
         """Return whether it matters which servers fail. Only direct requests show that.
 
-        The report of a bad response names its server. Of failed handshakes, it matters for an excuse:
-        if some requests fail, only that server's clients can excuse it. If all fail and none has ever passed, the
-        servers seem to admit only clients, but the scheduler may have sent every request to one that is broken.
+        The report of a bad response names its server. But if the checks' own page asks to wait, the checks name it, and
+        direct requests would use up the rate limit that they share with the checks.
+
+        Of failed handshakes, it matters for an excuse: if some requests fail, only that server's clients can excuse it.
+        If all fail and none has ever passed, the servers seem to admit only clients, but the scheduler may have sent
+        every request to one that is broken.
         """
+        if result.symptom.asks_to_wait and self._prober.plan.probes[name].request.repeats_check:
+            return False
         if result.symptom.has_connected or result.outcome == NO_MASTER:
             return result.outcome == BAD_RESPONSE
         return bool(result.served) or self.records[name].history is History.NEVER_PASSED

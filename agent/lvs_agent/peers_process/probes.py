@@ -45,7 +45,7 @@ PLAN_DELAY = 5.0
 REPEAT_INTERVAL = 600.0
 """Seconds after which a lasting outage is logged again, so that the report of an incident finds it in any such time."""
 Verdict = dict[str, Row]
-_CHECKS = {Health.SERVES: Checks.PASS, Health.DOWN: Checks.FAIL}
+_CHECKS = {Health.SERVES: Checks.PASS, Health.FLAPPING: Checks.PASS, Health.DOWN: Checks.FAIL}
 _RANKS = {state: rank for rank, state in enumerate(State)}
 
 

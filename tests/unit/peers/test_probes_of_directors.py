@@ -26,6 +26,7 @@ from lvs_agent.measure import clients, host_io
 from lvs_agent.measure.messages import MAX_PROBES, MAX_ROWS, Probing
 from lvs_agent.measure.plan import plan_probes
 from lvs_agent.memory import Memory
+from lvs_agent.peers.ability import Health
 from lvs_agent.peers.returning import Peer
 from lvs_agent.peers.session import LONGEST
 from lvs_agent.peers_process import probes, wire
@@ -193,6 +194,18 @@ def test_both_directors_name_the_server_that_gives_errors_and_its_remedy(pair):
         (problem,) = director.list_problems()
         assert problem.cause.endswith(f"HTTP status 502 at the server {R2}")
         assert "read its log" in problem.remedy
+
+
+@pytest.mark.parametrize("health", [Health.SERVES, Health.FLAPPING])
+def test_a_rate_limit_raises_no_alarm_and_the_master_leaves_its_allowance_to_the_checks(pair, health):
+    options = {"check": "HTTP_GET {;url {;path /;virtualhost shop.example;};}"}
+    pair.start(**options).after(20)
+    pair.directors["d1"].on_health({plan_probes(read(**options)).probes[WEB].pool_name: health})
+    outcomes = itertools.cycle((SERVED, Outcome("bad-response", "HTTP status 503", status=503)))
+    pair.respond = lambda _target: next(outcomes)
+    pair.sent_directly.clear()
+    assert pair.stays(QUIET, 120)
+    assert pair.sent_directly == []
 
 
 def test_a_lasting_outage_is_logged_again_and_its_end_also_after_a_gap(pair, caplog):
