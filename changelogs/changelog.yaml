@@ -1757,6 +1757,8 @@ releases:
         away.
       - Clients that a firewall rejects no longer hang.
       - Hundreds of tracked VIPs start and move quickly.
+      - The status warns with ``probe-inconclusive`` if a VIP gives only HTTP errors while
+        its checks pass.
       - The report of ``incident`` shows no outage of a VIP before it was added or
         after it was removed.
       - UDP senders reach a VIP that returns, and a floating IP no longer slows down

@@ -72,8 +72,8 @@ class Record(NamedTuple):
     stuck_at: float = -math.inf
     excuse: Excuse | None = None
     """The last one. It counts while the state is EXCUSED."""
-    is_page_failing: bool = False
-    """The excuse is about a page that nobody has named, so nothing shows whether clients fail too."""
+    is_inconclusive: bool = False
+    """The servers were reached, and the excuse is a guess: a site that fails all clients would look the same."""
     failed_at: float = -math.inf
     served_at: float = -math.inf
     remedy: str = ""
@@ -153,7 +153,8 @@ def note_failure(record: Record, failure: FailedRequests, began: float, now: flo
     can_tell_more = facts.has_connected or facts.may_serve_only_check
     due = now + min(INTERVAL if can_tell_more else MAX_INTERVAL, duration)
     record = record._replace(state=State.EXCUSED, text=f"the probe {excuse.text}", due=due)
-    return record._replace(excuse=excuse, is_page_failing=facts.fails_only_guessed_page)
+    is_error_excused_by_guess = bool(facts.symptom.status and excuse.remedy)
+    return record._replace(excuse=excuse, is_inconclusive=facts.fails_only_guessed_page or is_error_excused_by_guess)
 
 
 def _recall_clients(record: Record, now: float) -> Clients:

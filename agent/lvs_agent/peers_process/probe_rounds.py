@@ -21,6 +21,7 @@ from ansible_collections.lvs.cluster.plugins.module_utils.health.agent_view impo
 from ..measure.messages import MAX_PROBES, Probing
 from ..measure.record import (
     INTERVAL,
+    RECOVERY_TIME,
     SUSPECT_INTERVAL,
     Answers,
     Questions,
@@ -74,6 +75,8 @@ class Rounds:
         """Those of the running round."""
         self._offsets: dict[str, int] = {}
         """The first server to ask, where a pool is too large for one round."""
+        self._waiting_until: dict[str, float] = {}
+        """After a rate limit, the servers get no direct requests, which would use up the allowance of our checks."""
         self._number = 0
         self._began = self._origin = loop.now()
 
@@ -161,30 +164,35 @@ class Rounds:
             self._examine({})
 
     def _examine(self, failed: dict[str, Result]) -> None:
-        servers = {}
+        now, servers = self._loop.now(), {}
+        self._waiting_until = {name: until for name, until in self._waiting_until.items() if until > now}
         for name, pool in self._pools.items():
-            if len(pool.servers) > 1 and (name not in failed or self._may_be_one_server(name, failed[name])):
+            if name in failed and self._may_be_rate_limit(name, failed[name]):
+                self._waiting_until[name] = now + RECOVERY_TIME
+            if len(pool.servers) < 2 or name in self._waiting_until:
+                continue
+            if name not in failed or self._may_be_one_server(name, failed[name]):
                 servers[name] = self._choose_servers(name, pool.servers)
         failing = [name for name in self._names if self.records[name].state in _FAILING]
         watched = [name for name in failing if self.records[name].state is State.EXCUSED and name not in self._pools]
         if failed or servers or watched:
-            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, self._loop.now() - self._began)
+            questions = Questions(failed, servers, watched[:MAX_PROBES], failing, now - self._began)
             self._run(partial(self._prober.examine, self._director, questions), self._record)
         else:
             self._record(Answers({}, {}, {}))
 
+    def _may_be_rate_limit(self, name: str, result: Result) -> bool:
+        """Return whether a page asks to wait that the user has not named in `probe`."""
+        request = self._prober.plan.probes[name].request
+        return result.symptom.asks_to_wait and (request.repeats_check or request.guesses_page)
+
     def _may_be_one_server(self, name: str, result: Result) -> bool:
         """Return whether it matters which servers fail. Only direct requests show that.
 
-        The report of a bad response names its server. But if the checks' own page asks to wait, the checks name it, and
-        direct requests would use up the rate limit that they share with the checks.
-
-        Of failed handshakes, it matters for an excuse: if some requests fail, only that server's clients can excuse it.
-        If all fail and none has ever passed, the servers seem to admit only clients, but the scheduler may have sent
-        every request to one that is broken.
+        The report of a bad response names its server. Of failed handshakes, it matters for an excuse:
+        if some requests fail, only that server's clients can excuse it. If all fail and none has ever passed, the
+        servers seem to admit only clients, but the scheduler may have sent every request to one that is broken.
         """
-        if result.symptom.asks_to_wait and self._prober.plan.probes[name].request.repeats_check:
-            return False
         if result.symptom.has_connected or result.outcome == NO_MASTER:
             return result.outcome == BAD_RESPONSE
         return bool(result.served) or self.records[name].history is History.NEVER_PASSED

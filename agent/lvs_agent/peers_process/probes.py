@@ -45,7 +45,7 @@ PLAN_DELAY = 5.0
 REPEAT_INTERVAL = 600.0
 """Seconds after which a lasting outage is logged again, so that the report of an incident finds it in any such time."""
 Verdict = dict[str, Row]
-_CHECKS = {Health.SERVES: Checks.PASS, Health.FLAPPING: Checks.PASS, Health.DOWN: Checks.FAIL}
+_CHECKS = {Health.SERVES: Checks.PASS, Health.DOWN: Checks.FAIL}
 _RANKS = {state: rank for rank, state in enumerate(State)}
 
 
@@ -125,7 +125,7 @@ class Probes:
             if record.excuse is PORT_UNKNOWN:
                 cause = f"{name} is closed, and no other port is known to serve clients"
                 yield make_finding("client-port-unknown", name, cause)
-            elif record.excuse and record.is_page_failing:
+            elif record.excuse and record.is_inconclusive:
                 cause = f"{name}: requests fail, but {record.text}"
                 yield make_finding("probe-inconclusive", name, cause, record.excuse.remedy)
         if self._error:

@@ -34,6 +34,7 @@ from lvs_agent.peers_process import probes, wire
 VIP, R1, R2 = "192.0.2.80", "192.0.2.11", "192.0.2.12"
 WEB = f"TCP {VIP}:80"
 SERVED, LOST = Outcome("served"), Outcome("timeout", "no response", kind=FailureKind.UNREACHABLE)
+UNAVAILABLE = Outcome("bad-response", "HTTP status 503", status=503)
 ALARM, QUIET = [["not-served"]] * 2, [[], []]
 ONLY_CLIENTS = f"-A INPUT ! -s 198.51.100.0/24 -d {VIP}/32 -j DROP"
 
@@ -196,16 +197,31 @@ def test_both_directors_name_the_server_that_gives_errors_and_its_remedy(pair):
         assert "read its log" in problem.remedy
 
 
-@pytest.mark.parametrize("health", [Health.SERVES, Health.FLAPPING])
-def test_a_rate_limit_raises_no_alarm_and_the_master_leaves_its_allowance_to_the_checks(pair, health):
-    options = {"check": "HTTP_GET {;url {;path /;virtualhost shop.example;};}"}
-    pair.start(**options).after(20)
-    pair.directors["d1"].on_health({plan_probes(read(**options)).probes[WEB].pool_name: health})
-    outcomes = itertools.cycle((SERVED, Outcome("bad-response", "HTTP status 503", status=503)))
-    pair.respond = lambda _target: next(outcomes)
+def start_web_site(pair, path, health):
+    check = f"HTTP_GET {{;url {{;path {path};virtualhost shop.example;}};}}"
+    pair.start(check=check).after(20)
+    pair.directors["d1"].on_health({plan_probes(read(check=check)).probes[WEB].pool_name: health})
     pair.sent_directly.clear()
-    assert pair.stays(QUIET, 120)
+
+
+@pytest.mark.parametrize("path", ["/", "/health"])
+@pytest.mark.parametrize("served", [1, 3], ids=["every round fails", "every second round fails"])
+def test_the_master_leaves_the_allowance_of_a_rate_limit_to_its_checks(pair, path, served):
+    start_web_site(pair, path, Health.SERVES)
+    outcomes = itertools.cycle([UNAVAILABLE] + [SERVED] * served)
+    pair.respond = lambda _target: next(outcomes)
+    assert not any("not-served" in pair.after(1)[0] for _second in range(120))
     assert pair.sent_directly == []
+    pair.respond = lambda _target: SERVED
+    assert pair.after(60) == QUIET
+    assert pair.sent_directly
+
+
+@pytest.mark.parametrize(("health", "code"), [(Health.SERVES, "probe-inconclusive"), (Health.FLAPPING, "not-served")])
+def test_the_status_is_not_clean_while_all_requests_get_503(pair, health, code):
+    start_web_site(pair, "/", health)
+    pair.outcome = UNAVAILABLE
+    assert pair.after(90)[0] == [code]
 
 
 def test_a_lasting_outage_is_logged_again_and_its_end_also_after_a_gap(pair, caplog):
