@@ -1755,7 +1755,8 @@ releases:
       - Adding a VIP no longer runs its sync group's notify scripts.
       - Another cluster with the same ``virtual_router_id`` no longer takes the VIP
         away.
-      - Clients that a firewall rejects no longer hang.
+      - Clients that a firewall rejects no longer hang, nor do those of a floating IP
+        whose former master is cut off from them but still linked.
       - Hundreds of tracked VIPs start and move quickly.
       - The status warns with ``probe-inconclusive`` if a VIP gives only HTTP errors while
         its checks pass.

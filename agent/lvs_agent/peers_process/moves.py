@@ -40,7 +40,7 @@ CLAIM_LIFETIME, CLAIM_ADVERTS = 1.6, 2.5
 """In seconds and in advert intervals; the shorter counts. A crashed master's claim ends by the time of the failover,
 so that its clients get their resets at once."""
 HOST_TIMEOUT = 5.0
-"""Seconds without a sign of life after which a host is no longer expected to finish its connections."""
+"""Seconds without a sign of life, or as a second master, after which a host is not expected to finish connections."""
 
 
 class _Sent(NamedTuple):
@@ -83,6 +83,8 @@ class Moves:
         """By linked host, its last claims and when they came."""
         self._parts: dict[str, tuple[Stream, list[finishing.Listing]]] = {}
         """By linked host, the parts of its listings that have come so far, and their connection."""
+        self._contested_since: dict[bytes, float] = {}
+        """For the VIPs of which this host is master while another one claims them."""
         self._sent: dict[str, _Sent] = {}
         self._refused_at: dict[str, float] = {}
         self._interval = CLAIM_INTERVAL
@@ -230,11 +232,21 @@ class Moves:
         self._loop.wake(self, self._loop.next_round(self._interval) if self._floating else None, self._turn)
 
     def _update(self, *, repeats: bool = False) -> None:
-        """Withhold resets for the VIPs that others claim, and send what has changed. repeats: resend the claims."""
-        claimed = frozenset(address for claims in self._find_claims().values() for address in claims.addresses)
-        self._passer.withhold_resets(claimed.intersection(self._floating))
+        """Set the rule for resets, and send what has changed. repeats: resend the claims."""
+        self._withhold_resets()
         if self._floating or self._sent:
             self._send_changes(repeats=repeats)
+
+    def _withhold_resets(self) -> None:
+        """Withhold the resets for the VIPs that others claim, because these hosts may yet list the connections.
+
+        A second master that is cut off from the clients claims for ever and lists nothing. Its clients would hang.
+        """
+        now = self._loop.now()
+        claimed = frozenset(address for claims in self._find_claims().values() for address in claims.addresses)
+        self._contested_since = {vip: self._contested_since.get(vip, now) for vip in claimed & self._master_vips}
+        with_two_masters = {vip for vip, since in self._contested_since.items() if now > since + HOST_TIMEOUT}
+        self._passer.withhold_resets(claimed.intersection(self._floating) - with_two_masters)
 
     def _send_changes(self, *, repeats: bool) -> None:
         """Send each linked host the listings and the claims, unless it has them already from the same connection."""
