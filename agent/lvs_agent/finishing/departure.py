@@ -74,7 +74,7 @@ class Traffic(NamedTuple):
     silence: float = math.inf
     """Since any client has sent a packet."""
     idleness: float = math.inf
-    """Since the application has sent or read anything."""
+    """Since the application has sent or read anything, or has ended a connection."""
     is_back: bool = False
     """The host has the VIP again."""
     has_unread: bool = False

@@ -64,6 +64,10 @@ class _FormerVip:
     published_at: float = -math.inf
     aborted: set[Connection] = field(default_factory=set)
     """A kernel without SOCK_DESTROY goes on listing them."""
+    surveyed: frozenset[Connection] = frozenset()
+    """The connections of the last survey."""
+    served_at: float = -math.inf
+    """When a survey last missed one of them that we have not aborted. A hung application closes none."""
 
     def may_finish(self, now: float) -> bool:
         """Return whether a linked host has taken the VIP, or is still expected to."""
@@ -207,7 +211,10 @@ class Finisher:
         address, now = vip.floating.address, self._loop.now()
         rows, local_clients = _sort_connections(vip, survey)
         connections = [connection for connection, _activity in rows]
-        traffic = _sum_up(rows, is_back=address in survey.addresses)
+        if vip.surveyed.difference(connections, vip.aborted):
+            vip.served_at = asked_at
+        vip.surveyed = frozenset(connections)
+        traffic = _sum_up(rows, asked_at - vip.served_at, is_back=address in survey.addresses)
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:  # the VIP has left the file, or the work is abandoned
             if vip.departure.has_begun and not traffic.is_back:
@@ -371,13 +378,16 @@ def _sort_connections(vip: _FormerVip, survey: Survey) -> tuple[list[Row], list[
     return remote_rows, [connection for connection, _activity in rows if connection.peer in local]
 
 
-def _sum_up(rows: Sequence[Row], *, is_back: bool) -> Traffic:
-    """Return the traffic of a VIP with these connections."""
+def _sum_up(rows: Sequence[Row], served_age: float, *, is_back: bool) -> Traffic:
+    """Return the traffic of a VIP with these connections.
+
+    served_age: since the application has ended a connection. One that works through a queue leaves no other trace.
+    """
     activities = [activity for _connection, activity in rows]
     return Traffic(
         connections=sum(activity.is_open for activity in activities),
         silence=min((activity.silence for activity in activities), default=math.inf),
-        idleness=min((activity.idleness for activity in activities), default=math.inf),
+        idleness=min([served_age, *(activity.idleness for activity in activities)]),
         is_back=is_back,
         has_unread=any(activity.is_unread for activity in activities),
         response_age=min((activity.response_age for activity in activities), default=math.inf),
