@@ -285,12 +285,6 @@ def test_the_status_ends_clean(reader):
     becomes(lambda: reader.run("d1", "lvs-agent status | grep '^!'; :"), "", SETTLED)
 
 
-def test_the_quick_start_uninstalls(reader):
-    (options,) = re.findall(r"`(-e director_state=absent.*?)`", pages.read("upgrade#uninstall"))
-    reader.user.type(f"{SITE} {options}")
-    assert reader.run("d1", "ip address show to 192.168.140.140") == ""
-
-
 def test_one_director_that_cannot_get_nft_ends_the_short_timers_of_all(reader):
     reader.run("d2", "dpkg --purge nftables; rm /var/tmp/mirror/nftables.deb")
     output = reader.user.type(SITE)
@@ -301,3 +295,9 @@ def test_one_director_that_cannot_get_nft_ends_the_short_timers_of_all(reader):
     assert not any(pages.changes(output).values())
     assert "(item=False)" not in output, "it has asked the package manager again"
     assert "not-applied" not in reader.user.type(SITE.replace("site", "verify"))
+
+
+def test_the_quick_start_uninstalls(reader):
+    (options,) = re.findall(r"`(-e director_state=absent.*?)`", pages.read("upgrade#uninstall"))
+    reader.user.type(f"{SITE} {options}")
+    assert reader.run("d1", "ip address show to 192.168.140.140") == ""
