@@ -22,6 +22,7 @@ from ..finishing import departure
 from ..finishing.commands import FloatingIp
 from ..finishing.departure import Action, Departure, Reset, Situation, Traffic
 from ..finishing.messages import Flow, Listing
+from .survey import choose_next_hop, sum_up
 
 if TYPE_CHECKING:
     from ansible_collections.lvs.cluster.plugins.module_utils.status_types import Finishing, ResetConnections
@@ -214,7 +215,7 @@ class Finisher:
         if vip.surveyed.difference(connections, vip.aborted):
             vip.served_at = asked_at
         vip.surveyed = frozenset(connections)
-        traffic = _sum_up(rows, asked_at - vip.served_at, is_back=address in survey.addresses)
+        traffic = sum_up(rows, asked_at - vip.served_at, is_back=address in survey.addresses)
         vip.count, situation = traffic.connections, self.find_situation(vip.floating)
         if situation is None:  # the VIP has left the file, or the work is abandoned
             if vip.departure.has_begun and not traffic.is_back:
@@ -235,7 +236,7 @@ class Finisher:
             self._end(address, delay=RETURN_DELAY if traffic.is_back else 0.0)
         elif step is Action.FINISH:
             connections = self._reset_failing(vip, rows, situation, traffic, asked_at, now)
-            vip.next_hop = _choose_next_hop(vip.floating, survey) or vip.next_hop
+            vip.next_hop = choose_next_hop(vip.floating, survey) or vip.next_hop
             self._finish(vip, connections, asked_at)
             if connections and departure.needs_probe(vip.departure, traffic, now):
                 sample = connections[:: math.ceil(len(connections) / _MAX_PROBED)]
@@ -376,33 +377,6 @@ def _sort_connections(vip: _FormerVip, survey: Survey) -> tuple[list[Row], list[
     rows = [(connection, activity) for connection, activity in surveyed if connection not in vip.aborted]
     remote_rows = [(connection, activity) for connection, activity in rows if connection.peer not in local]
     return remote_rows, [connection for connection, _activity in rows if connection.peer in local]
-
-
-def _sum_up(rows: Sequence[Row], served_age: float, *, is_back: bool) -> Traffic:
-    """Return the traffic of a VIP with these connections.
-
-    served_age: since the application has ended a connection. One that works through a queue leaves no other trace.
-    """
-    activities = [activity for _connection, activity in rows]
-    return Traffic(
-        connections=sum(activity.is_open for activity in activities),
-        silence=min((activity.silence for activity in activities), default=math.inf),
-        idleness=min([served_age, *(activity.idleness for activity in activities)]),
-        is_back=is_back,
-        has_unread=any(activity.is_unread for activity in activities),
-        response_age=min((activity.response_age for activity in activities), default=math.inf),
-    )
-
-
-def _choose_next_hop(floating: FloatingIp, survey: Survey) -> bytes:
-    """Return an address of this host on the VIP's interface, or b"". For IPv6 a link-local one is always on link."""
-    candidates = [
-        address
-        for address, interfaces in survey.addresses.items()
-        if floating.interface in interfaces and len(address) == len(floating.address)
-    ]
-    link_local = [address for address in candidates if len(address) == 16 and ip_address(address).is_link_local]
-    return next(iter(link_local or candidates), b"")
 
 
 def _ignore(_result: object) -> None:
