@@ -347,6 +347,8 @@ class Standing(NamedTuple):
     """Of what it tracks with a weight or with yield_on_failure."""
     has_lost_role: bool = False
     """It is in FAULT because something that it or its sync group tracks has failed."""
+    failing: frozenset[tuple[str, str]] = frozenset()
+    """The part of `Standings.failing` that it or another member of its sync group tracks."""
 
 
 @dataclass(frozen=True)

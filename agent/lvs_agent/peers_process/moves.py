@@ -176,8 +176,6 @@ class Moves:
         successor = Successor.UNKNOWN
         if masters:
             successor = Successor.ABLE if any(claims.can_pass for claims in masters.values()) else Successor.UNABLE
-        abilities = [report.ability for peer, report in self._find_reports().items() if peer in masters]
-        fails_there_too = any(ability and self._failing <= ability.failing for ability in abilities)
         standing = self._standings.get(current.instance, messages.Standing(frozenset(), 0))
         # An operator who has asked for the move may now stop the application gently, and so fail its check.
         is_planned = not standing.reasons.isdisjoint((Reason.STANDBY, Reason.STOPPING))
@@ -190,9 +188,17 @@ class Moves:
             is_failing=not is_planned and (bool(standing.penalty) or has_failing_reason),
             is_slow=bool(symptoms) and all(symptom.is_slow for symptom in symptoms),
             error_interval=min(error_intervals, default=0.0),
-            is_shared_failure=bool(self._failing) and fails_there_too,
+            is_shared_failure=any(self._fails_there_too(standing, peer) for peer in masters),
             is_asked=floating.address in self._asked_to_move,
         )
+
+    def _fails_there_too(self, standing: messages.Standing, peer: str) -> bool:
+        """Return whether a linked host fails all that lowers this standing. What other VIPs track does not count."""
+        report = self._find_reports().get(peer)
+        if not standing.failing or report is None or report.ability is None:
+            return False
+        fails_all_alike = self._failing == report.ability.failing  # a report gives many objects one id together
+        return fails_all_alike or identify_tracked(standing.failing) <= report.ability.failing
 
     def _has_lost_role(self, floating: FloatingIp) -> bool:
         standing = self._standings.get(floating.instance)

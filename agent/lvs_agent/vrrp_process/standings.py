@@ -18,6 +18,7 @@ from ..vrrp.router import State
 from . import interface
 
 if TYPE_CHECKING:
+    from ..vrrp.track import Tracked
     from .arbiter import Arbiter
     from .instance import VirtualRouter
     from .primary_role import PrimaryRole
@@ -49,14 +50,11 @@ def list_standings(
     """Return the standings of all instances. members: those of each instance's sync group."""
     standings, verdicts, replicas = {}, tracking.verdicts, tracking.list_replicas()
     troubles: list[str] = []
-    failing = {("check", name) for name in tracking.failing_open}
+    failing = {name: _find_failing(instance, tracking) for name, instance in routers.items()}
     without_role = {name for name, instance in routers.items() if _has_lost_role(instance)}
     for name, instance in routers.items():
-        symptoms = []
-        for each in instance.plan.tracked:
-            if (each.weight or each.yields) and track.is_failing(each, verdicts.get((each.kind, each.name))):
-                failing.add((each.kind, each.name))
-                symptoms.append(tracking.find_symptom(each))
+        group = members.get(name, (name,))
+        symptoms = (tracking.find_symptom(each) for each in instance.plan.tracked if _lowers_priority(each, tracking))
         penalty = sum(_find_penalties(instance, verdicts).values())
         reasons = frozenset(arbiter.list_reasons(name))
         standings[name] = messages.Standing(
@@ -65,12 +63,28 @@ def list_standings(
             penalty,
             bool(instance.kernel.refused),
             tuple(symptoms),
-            has_lost_role=not without_role.isdisjoint(members.get(name, (name,))),
+            has_lost_role=not without_role.isdisjoint(group),
+            failing=frozenset().union(*(failing[member] for member in group if member in failing)),
         )
         troubles += _list_troubles(
             instance, arbiter, primary_role, replicas.union(primary_role.list_replicas(instance))
         )
-    return messages.Standings(standings, frozenset(failing), "; ".join([*dict.fromkeys(troubles)][:_NAMED_OBJECTS]))
+    all_failing = frozenset(("check", name) for name in tracking.failing_open).union(*failing.values())
+    return messages.Standings(standings, all_failing, "; ".join([*dict.fromkeys(troubles)][:_NAMED_OBJECTS]))
+
+
+def _lowers_priority(tracked: Tracked, tracking: Tracking) -> bool:
+    verdict = tracking.verdicts.get((tracked.kind, tracked.name))
+    return bool(tracked.weight or tracked.yields) and track.is_failing(tracked, verdict)
+
+
+def _find_failing(instance: VirtualRouter, tracking: Tracking) -> set[tuple[str, str]]:
+    """Return the kind and name of each of its objects that lowers its priority, or passes only because of `floor`."""
+    return {
+        (each.kind, each.name)
+        for each in instance.plan.tracked
+        if _lowers_priority(each, tracking) or (each.kind == "check" and each.name in tracking.failing_open)
+    }
 
 
 def _list_troubles(

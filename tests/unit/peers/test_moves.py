@@ -16,8 +16,10 @@ from lvs_agent.finishing.messages import Claims
 from lvs_agent.ipc.messages import Standing, Standings
 from lvs_agent.link.connections import Activity, Connection
 from lvs_agent.memory import Memory
+from lvs_agent.peers.ability import MAX_FAILING, Ability
 from lvs_agent.peers_process import moves
 from lvs_agent.peers_process.moves_io import Survey
+from lvs_agent.plan.units import identify_tracked
 
 VIP = ip_address("192.0.2.80")
 FILE = f"vrrp_instance V {{;interface eth0;virtual_router_id 1;finish_timeout 600;virtual_ipaddress {{;{VIP};}};}};"
@@ -33,8 +35,9 @@ class Host:
         monkeypatch.setattr(moves, "Worker", lambda _loop: self)
         monkeypatch.setattr(moves.lingering_io, "open_memories", lambda _path: (Memory(), Memory()))
         self.loop, self.ports, self.withholds_resets = LoneLoop(), [], False
+        self.reports = {}
         self._streams = SimpleNamespace(on_message=None)
-        self.moves = moves.Moves(self.loop, SimpleNamespace(peers={}), self._streams, "", dict)
+        self.moves = moves.Moves(self.loop, SimpleNamespace(peers={}), self._streams, "", lambda: self.reports)
         self.moves.configure(conf.read(FILE.replace(";", "\n"), "k.conf").document)
 
     def hear_claims(self, seconds):
@@ -90,10 +93,11 @@ def test_resets_are_withheld_again_for_the_next_move(host):
     assert host.withholds_resets
 
 
-def leave_with_failing_check(host):
+def leave_with_failing_check(host, own=frozenset(), of_other_vips=frozenset()):
     host.ports = list(range(1000, 1030))
     host.moves.on_states({"V": "MASTER"})
-    host.moves.on_standings(Standings({"V": Standing(frozenset(), 200, penalty=100)}))
+    standing = Standing(frozenset(), 200, penalty=100, failing=own)
+    host.moves.on_standings(Standings({"V": standing}, own | of_other_vips))
     host.moves.on_states({"V": "BACKUP"})
 
 
@@ -111,3 +115,18 @@ def test_an_application_that_works_through_its_queue_keeps_its_connections(host)
     assert host.list_reasons() == []
     host.hear_claims(HUNG_TIMEOUT + 2)
     assert host.list_reasons() == [Reset.HUNG.value]
+
+
+WEB, MAIL = frozenset([("check", "web")]), frozenset([("check", "mail")])
+MANY = frozenset(("check", str(number)) for number in range(MAX_FAILING))
+
+
+@pytest.mark.parametrize(
+    ("of_other_vips", "on_successor", "reasons"),
+    [(MAIL, WEB, []), (MAIL, MAIL, [Reset.HUNG.value]), (MANY, WEB | MANY, []), (MANY, MANY, [Reset.HUNG.value])],
+)
+def test_only_the_vips_own_checks_say_whether_the_successor_fails_too(host, of_other_vips, on_successor, reasons):
+    host.reports = {"d2": SimpleNamespace(ability=Ability(failing=identify_tracked(on_successor)))}
+    leave_with_failing_check(host, WEB, of_other_vips)
+    host.hear_claims(HUNG_TIMEOUT)
+    assert host.list_reasons() == reasons
