@@ -1696,6 +1696,8 @@ releases:
         use the packages.
       - any cluster - To read the status page or metrics at a VIP from a listener
         on ``0.0.0.0`` or ``::``, name your networks in ``metrics_allow``.
+      - any cluster - If ``status`` warns with ``probe-inconclusive`` although clients are
+        served, name a page that they use in ``probe``.
       - databases - After you restore the primary to an earlier time, run ``lvs-agent
         elect`` or ``lvs-agent takeover``.
       - databases - ``lvs-agent takeover`` now makes a writable database the primary
