@@ -151,7 +151,8 @@ def note_failure(record: Record, failure: FailedRequests, began: float, now: flo
     if excuse is None:
         return record._replace(state=State.FAILED, text=failure.text, due=now + FAILED_INTERVAL, remedy=failure.remedy)
     can_tell_more = facts.has_connected or facts.may_serve_only_check
-    due = now + min(INTERVAL if can_tell_more else MAX_INTERVAL, duration)
+    may_be_repaired = record.state is State.FAILED
+    due = now + (SUSPECT_INTERVAL if may_be_repaired else min(INTERVAL if can_tell_more else MAX_INTERVAL, duration))
     record = record._replace(state=State.EXCUSED, text=f"the probe {excuse.text}", due=due)
     is_error_excused_by_guess = bool(facts.symptom.status and excuse.remedy)
     return record._replace(excuse=excuse, is_inconclusive=facts.fails_only_guessed_page or is_error_excused_by_guess)

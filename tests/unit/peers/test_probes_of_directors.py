@@ -224,6 +224,16 @@ def test_the_status_is_not_clean_while_all_requests_get_503(pair, health, code):
     assert pair.after(90)[0] == [code]
 
 
+def test_the_warning_for_a_round_in_the_middle_of_a_repair_ends_soon(pair):
+    start_web_site(pair, "/", Health.FLAPPING)
+    pair.outcome = UNAVAILABLE
+    assert pair.after(90)[0] == ["not-served"]
+    pair.directors["d1"].on_health(dict.fromkeys([plan_probes(read()).probes[WEB].pool_name], Health.SERVES))
+    assert any(pair.after(1)[0] == ["probe-inconclusive"] for _second in range(15))
+    pair.outcome = SERVED
+    assert pair.after(8) == QUIET
+
+
 def test_a_lasting_outage_is_logged_again_and_its_end_also_after_a_gap(pair, caplog):
     caplog.set_level("INFO")
     pair.start().after(20)
