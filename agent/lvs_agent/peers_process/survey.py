@@ -20,14 +20,17 @@ def sum_up(rows: Sequence[Row], served_age: float, *, is_back: bool) -> Traffic:
     """Return the traffic of a VIP with these connections.
 
     served_age: since the application has ended a connection. One that works through a queue leaves no other trace.
+    A client's reset ends a connection too, so that counts for nothing while the application leaves data unread.
     """
     activities = [activity for _connection, activity in rows]
+    has_unread = any(activity.is_unread for activity in activities)
+    idleness = min((activity.idleness for activity in activities), default=math.inf)
     return Traffic(
         connections=sum(activity.is_open for activity in activities),
         silence=min((activity.silence for activity in activities), default=math.inf),
-        idleness=min([served_age, *(activity.idleness for activity in activities)]),
+        idleness=idleness if has_unread else min(idleness, served_age),
         is_back=is_back,
-        has_unread=any(activity.is_unread for activity in activities),
+        has_unread=has_unread,
         response_age=min((activity.response_age for activity in activities), default=math.inf),
     )
 

@@ -35,7 +35,7 @@ class Host:
         monkeypatch.setattr(moves, "Worker", lambda _loop: self)
         monkeypatch.setattr(moves.lingering_io, "open_memories", lambda _path: (Memory(), Memory()))
         self.loop, self.ports, self.withholds_resets = LoneLoop(), [], False
-        self.reports = {}
+        self.reports, self.activity = {}, WAITING
         self._streams = SimpleNamespace(on_message=None)
         self.moves = moves.Moves(self.loop, SimpleNamespace(peers={}), self._streams, "", lambda: self.reports)
         self.moves.configure(conf.read(FILE.replace(";", "\n"), "k.conf").document)
@@ -53,7 +53,7 @@ class Host:
 
     def survey(self, vips, _networks):
         client, own = ip_address("198.51.100.1").packed, ip_address("192.0.2.1").packed
-        rows = [(Connection(VIP.packed, 80, client, port), WAITING) for port in self.ports]
+        rows = [(Connection(VIP.packed, 80, client, port), self.activity) for port in self.ports]
         return Survey({own: {"eth0"}}, dict.fromkeys(vips, rows))
 
     def run_nft(self, commands):
@@ -114,6 +114,17 @@ def test_an_application_that_works_through_its_queue_keeps_its_connections(host)
         host.ports.pop()
     assert host.list_reasons() == []
     host.hear_claims(HUNG_TIMEOUT + 2)
+    assert host.list_reasons() == [Reset.HUNG.value]
+
+
+def test_clients_that_give_up_do_not_hide_an_application_that_reads_nothing(host):
+    host.activity = WAITING._replace(is_unread=True)
+    leave_with_failing_check(host)
+    host.loop.advance(0.1)
+    for _second in range(int(HUNG_TIMEOUT)):
+        host.ports.pop()
+        host.loop.advance(1)
+    host.hear_claims(1)
     assert host.list_reasons() == [Reset.HUNG.value]
 
 
