@@ -1697,7 +1697,8 @@ releases:
       - any cluster - To read the status page or metrics at a VIP from a listener
         on ``0.0.0.0`` or ``::``, name your networks in ``metrics_allow``.
       - any cluster - If ``status`` warns with ``probe-inconclusive`` although clients are
-        served, name a page that they use in ``probe``.
+        served, name a page that they use in ``probe``. Each error of that page counts,
+        so exempt the directors from your rate limits.
       - databases - After you restore the primary to an earlier time, run ``lvs-agent
         elect`` or ``lvs-agent takeover``.
       - databases - ``lvs-agent takeover`` now makes a writable database the primary
@@ -1760,6 +1761,8 @@ releases:
       - Clients that a firewall rejects no longer hang, nor do those of a floating IP
         whose former master is cut off from them but still linked.
       - Hundreds of tracked VIPs start and move quickly.
+      - The failing check of one VIP no longer resets the clients of another, whose
+        check fails on both hosts.
       - The status warns with ``probe-inconclusive`` if a VIP gives only HTTP errors while
         its checks pass.
       - The report of ``incident`` shows no outage of a VIP before it was added or
