@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pytest
 
+from lvs_agent.peers_process.comparison import Comparison
+
 from .cloud import Cloud, write_instance
 from .directors import files
 from .directors.instant import simulation
@@ -40,6 +42,20 @@ def test_a_quorum_by_floor_moves_only_the_instances_that_track_it(group, priorit
     assert (cloud.run(5), d1.list_priorities(), len(d2.vips)) == (["d2"], priorities, priorities.count(1))
     d1.reload(CHECK + group + write_two(200))
     assert (cloud.run(5), d1.list_priorities(), d1.find_problems("vrrp", "last-resort")) == (["d1"], [200, 200], [])
+
+
+@pytest.mark.parametrize(("group", "concerned"), [("", ["V"]), (GROUP, ["V", "W"])], ids=["alone", "group"])
+def test_the_peers_process_learns_which_instances_a_quorum_by_floor_concerns(monkeypatch, group, concerned):
+    """It compares only their own failures with those of the new master, when it decides whom to reset."""
+    received = []
+    monkeypatch.setattr(Comparison, "on_standings", lambda _self, standings: received.append(standings))
+    cloud = Cloud(CHECK + group + write_two(200, TRACK), group + write_two(100), linked=True)
+    cloud.run(10)
+    set_quorum(cloud.directors[0], by_floor=True)
+    cloud.run_until(lambda: any(standings.failing for standings in received), 10)
+    instances = next(standings.instances for standings in received if standings.failing)
+    failing = {name: standing.failing for name, standing in instances.items() if standing.failing}
+    assert failing == {name: {("check", "pool")} for name in concerned}
 
 
 @pytest.mark.parametrize(
