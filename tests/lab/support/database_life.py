@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from ansible_collections.lvs.cluster.plugins.plugin_utils.cluster import inventory, peer_link, render
-from failover_pair import AGENT, Director
+from failover_pair import AGENT, Director, is_listening
 from netns import Host, becomes, bridge, plug, private_state
 from quick_start import SWITCHES, Cluster, Site, make_facts
 from shipped_databases import PASSWORD, Group
@@ -63,7 +63,7 @@ def start_tracked(stack: contextlib.ExitStack, kind: type[Group]) -> tuple[Group
         rendering = render.of_host({"vip": FLOATING_IP, "track": group.short_form}, host.name, known, "lvs_cluster")
         assert rendering.errors == []
         host.start_engine("agent", rendering.text.replace(peer_link.MANAGED_KEY, "k" * 32))
-    becomes(lambda: all((host.folder / "control.sock").exists() for host in hosts), True, 30)
+    becomes(lambda: all(is_listening(host.folder / "control.sock") for host in hosts), True, 30)
     return group, hosts, client
 
 

@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import statistics
 import subprocess
 import sys
@@ -74,6 +75,12 @@ SERVICE = """virtual_server 10.0.0.100 {port} {{
     }}
 }}
 """
+
+
+def is_listening(path: Path) -> bool:
+    """Whether a Unix socket accepts connections. Its file appears before that."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        return probe.connect_ex(str(path)) == 0
 
 
 class Director(Host):

@@ -9,7 +9,7 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from failover_pair import AGENT
+from failover_pair import AGENT, is_listening
 from netns import SLOWER, Host, becomes, bridge, plug
 from plays import FAR, NUMBERS, VIPS
 
@@ -115,7 +115,7 @@ class Site:
         self.start("d1", **options)
         becomes(lambda: "MASTER" in self.locate("d1", "log").read_text(), True, 60)
         self.start("d2", **options)
-        becomes(self.locate("d2", "control.sock").exists, True, 60)
+        becomes(lambda: is_listening(self.locate("d2", "control.sock")), True, 60)
 
     def run(self, name, *words):
         """Run a command of the agent."""
